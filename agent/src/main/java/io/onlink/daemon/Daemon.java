@@ -263,6 +263,7 @@ public final class Daemon {
                 .newMesh(startup.memory().startsNewMesh(startup.keys().keyring()))
                 .keyProofs(startup.keyProofs())
                 .exclusions(startup.exclusions())
+                .reserved(startup.reserved())
                 .reportTo(observers(startup, host, sockets, monitor, router.convergence()));
         startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
         Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
@@ -363,7 +364,12 @@ public final class Daemon {
                 startup.keys(),
                 startup.exclusions(),
                 startup.memory().directory(),
-                new Rotations.Loop(events::pathsChanged, events::leave, roster::hasLeftUnseen, !given.kubernetes()),
+                new Rotations.Loop(
+                        events::pathsChanged,
+                        events::leave,
+                        roster::hasLeftUnseen,
+                        startup.reserved(),
+                        !given.kubernetes()),
                 history);
     }
 

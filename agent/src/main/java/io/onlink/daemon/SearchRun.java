@@ -49,7 +49,12 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
         Optional<Prefix> chosen;
         try (GossipDriver driver =
                 searching.gossip(sockets, new RejoinFile(loaded.memory().directory()), router)) {
-            SubnetSearch search = auto.search(searching.self(), loaded.rules(), driver, System::nanoTime);
+            SubnetSearch search = auto.search(
+                    searching.self(),
+                    loaded.rules(),
+                    loaded.reserved().with(searching.gossipSettings().remembered()),
+                    driver,
+                    System::nanoTime);
             if (loaded.memory().startsNewMesh(loaded.keys().keyring())) {
                 search.startsNewMesh();
             }
@@ -64,6 +69,9 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
                 driver.leave();
                 return Optional.empty();
             }
+            search.overridden()
+                    .forEach(subnet ->
+                            loaded.reserved().taken(subnet, searching.self().name()));
         }
         sockets.awaitClosed();
         loaded.memory().directory().flush();

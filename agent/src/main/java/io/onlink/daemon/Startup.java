@@ -22,6 +22,7 @@ import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.ListFile;
@@ -48,6 +49,8 @@ import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.observe.HistoryRecorder;
+import io.onlink.observe.history.History;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +80,7 @@ public record Startup(
         KeyProofs keyProofs,
         NodeKeyPair nodeKey,
         Exclusions exclusions,
+        ReservedSubnets reserved,
         GrantFiles grants,
         HostMemory memory,
         PublicAddress publicAddress,
@@ -153,6 +157,7 @@ public record Startup(
                 proofs,
                 nodeKey,
                 exclusions,
+                reserved(disk, shared.history()),
                 grants,
                 memory,
                 publicAddress,
@@ -163,6 +168,12 @@ public record Startup(
         startup.keepSeedsReachable(Set::of);
         keys.checkForDeletion(keys.keyring());
         return startup;
+    }
+
+    private static ReservedSubnets reserved(StateDirectory disk, History history) {
+        ListFile<ReservedSubnets.Reserved> file = ListFile.reserved(disk);
+        return new ReservedSubnets(
+                file.last(), file::keep, (held, taker) -> HistoryRecorder.givenOut(history, held, taker));
     }
 
     /** Reads the removed hosts, and ends the start if this host is among them. */
@@ -247,6 +258,7 @@ public record Startup(
                 keyProofs,
                 nodeKey,
                 exclusions,
+                reserved,
                 grants,
                 memory,
                 publicAddress,

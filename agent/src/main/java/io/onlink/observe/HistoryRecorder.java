@@ -6,6 +6,7 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.plan.Hop;
@@ -89,6 +90,16 @@ public final class HistoryRecorder {
         report.newMtu().ifPresent(this::newMtu);
         repairs(report.repairs(), now);
         conflicts(report.conflicts());
+    }
+
+    /** Records that a reserved subnet belongs to another host now. Any thread. */
+    public static void givenOut(History history, Reservations.Held held, NodeName taker) {
+        history.addAndLog(
+                What.RESIZED,
+                held.owner().text(),
+                "the subnet " + held.subnet() + " was reserved for " + held.owner() + ", and is given to " + taker,
+                new TreeMap<>(
+                        Map.of("subnets", "", "subnets_before", held.subnet().toString(), "given_to", taker.text())));
     }
 
     private void isolation(boolean now) {
@@ -210,7 +221,7 @@ public final class HistoryRecorder {
                 case LEFT, DELETED -> What.LEFT;
                 case NO_ANSWER, REPLACED -> What.DIED;
                 case EXPIRED -> What.EXPIRED;
-                case EXPELLED, REMOVED -> What.EXPELLED;
+                case EXPELLED, REMOVED, FORGOTTEN -> What.EXPELLED;
             };
             reason = switch (departure.cause()) {
                 case LEFT -> "left the mesh";
@@ -218,7 +229,7 @@ public final class HistoryRecorder {
                 case NO_ANSWER -> "died: its agent and its host are silent";
                 case EXPIRED -> "was removed: its agent was silent for the hold time, although its host answers";
                 case EXPELLED -> "was expelled: a mesh key was deleted, and it does not answer under a remaining one";
-                case REMOVED -> "was removed by a command, or left behind by a rotation";
+                case REMOVED, FORGOTTEN -> "was removed by a command, or left behind by a rotation";
                 case REPLACED -> "died: its agent is silent and another node has its address";
             };
         }

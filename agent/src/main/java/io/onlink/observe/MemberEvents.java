@@ -24,7 +24,7 @@ public final class MemberEvents {
     synchronized void departed(NodeName host, Departure.Cause cause, long now) {
         count(
                 switch (cause) {
-                    case LEFT, DELETED, REMOVED, EXPELLED -> "leave";
+                    case LEFT, DELETED, REMOVED, FORGOTTEN, EXPELLED -> "leave";
                     case NO_ANSWER, REPLACED, EXPIRED -> "fail";
                 });
         if (cause == Departure.Cause.NO_ANSWER) {

@@ -56,7 +56,11 @@ final class AgentFaults {
                 return;
             }
             Path view = host.disk().resolve("view");
-            switch (faults.random.nextInt(10)) {
+            int kind = faults.random.nextInt(10);
+            if (kind <= 6) {
+                world.invariants().subnetChecks().lostState(host);
+            }
+            switch (kind) {
                 case 0 -> deleteTree(host.disk());
                 case 1 -> Files.writeString(generation, "");
                 case 2 -> Files.write(generation, new byte[] {0, 0, (byte) 0xff, 7});
@@ -217,6 +221,7 @@ final class AgentFaults {
     private void diskFull() {
         SimHost host = faults.randomHost();
         world.log(() -> host + " cannot write its disk");
+        world.invariants().subnetChecks().lostState(host);
         try {
             if (Files.isDirectory(host.disk())) {
                 deleteTree(host.disk());

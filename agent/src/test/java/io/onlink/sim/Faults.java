@@ -46,10 +46,32 @@ final class Faults {
         if (world.plan().hasCarriers()) {
             kinds.addAll(new CarrierFaults(world, this).kinds());
         }
+        if (world.plan().auto()
+                && world.plan().seed() % 4 == 0
+                && world.plan().hosts() > Math.max(2, world.plan().seedHosts())) {
+            newHostDuringOutage();
+        }
         if (!kinds.isEmpty()) {
             scheduleNext();
         }
         world.time().at(world.plan().faultsEnd(), this::endAll);
+    }
+
+    /** All names of such a run have the same hash, so the new host tries the subnet of the host that is off. */
+    private void newHostDuringOutage() {
+        SimHost first = world.hosts().get(0);
+        SimHost off = world.hosts().get(1);
+        SimHost newcomer = world.hosts().get(world.hosts().size() - 1);
+        newcomer.delivered = false;
+        world.time().at(40 * SECOND, off::powerOff);
+        world.time().at(55 * SECOND, () -> {
+            first.kill();
+            first.start();
+        });
+        world.time().at(70 * SECOND, () -> {
+            newcomer.delivered = true;
+            newcomer.start();
+        });
     }
 
     /** Its host is declared dead, and has to return by itself: no member can contact it. */

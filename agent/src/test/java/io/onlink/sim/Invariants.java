@@ -71,6 +71,8 @@ import java.util.TreeMap;
  *       unreachable route. Without faults, no route is removed, and no change counts as drift.
  *   <li>I19: a host that has lost its routes in an outage has them again 30 s after its end, even while its agent is stopped or paused.
  *       The outage must be shorter than nine minutes, and the observer's agent must not restart.
+ *   <li>I20: a host that returns has its subnet. No other host chooses that subnet meanwhile, if it is connected with a host that
+ *       has routed the subnet and has kept its state. This does not hold after false messages, or for a subnet that two hosts have had.
  * </ul>
  */
 final class Invariants {
@@ -98,6 +100,7 @@ final class Invariants {
     private final RouteRetentionChecks retentionChecks;
     private final CarrierChecks carrierChecks;
     private final EncryptionChecks encryptionChecks;
+    private final SubnetChecks subnetChecks;
     private long lastFalseMessage = NEVER;
     private final Map<List<SimHost>, Long> silentSince = new HashMap<>();
     private final Map<List<SimHost>, Long> tunnelSilentSince = new HashMap<>();
@@ -105,10 +108,19 @@ final class Invariants {
 
     Invariants(World world) {
         this.world = world;
+        this.subnetChecks = new SubnetChecks(world);
         this.guardChecks = new GuardChecks(world);
         this.retentionChecks = new RouteRetentionChecks(world);
         this.carrierChecks = new CarrierChecks(world);
         this.encryptionChecks = new EncryptionChecks(world);
+    }
+
+    SubnetChecks subnetChecks() {
+        return subnetChecks;
+    }
+
+    boolean hadFalseMessages() {
+        return lastFalseMessage != NEVER;
     }
 
     List<String> violations() {
@@ -157,6 +169,7 @@ final class Invariants {
 
     /** Called when a host has chosen a subnet, before it creates its tunnel. */
     void subnetChosen(SimHost host, Prefix subnet) {
+        subnetChecks.chosen(host, subnet, other -> couldObject(other, host));
         if (sinceFalseMessage() < RECOVERY) {
             return;
         }

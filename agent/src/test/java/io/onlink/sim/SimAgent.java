@@ -20,6 +20,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.ChoiceOptions;
 import io.onlink.core.mesh.claim.SubnetChoice;
 import io.onlink.core.mesh.member.Reachability;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.Protection;
 import io.onlink.core.state.BareFiles;
 import io.onlink.core.state.NodeStateFile;
@@ -144,7 +145,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                 cachedPeers,
                 random);
         node.reconciler().with(unreachable);
-        this.agent = new BareAgent(node, this::now);
+        this.agent = new BareAgent(
+                node,
+                new ReservedSubnets(host.reserved, list -> host.reserved = list, (subnet, taker) -> {}),
+                this::now);
         this.membership = node.gossip(this, rejoinStore(), this);
         this.paths = searching ? null : new SimPaths(world, host, this, node.self(), membership, relay);
     }

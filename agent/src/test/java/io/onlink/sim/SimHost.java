@@ -13,6 +13,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.ClaimPolicies;
 import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.feature.encryption.ipsec.FakeEspKernel;
@@ -56,10 +57,16 @@ final class SimHost {
     /** The state file with the subnets of peers. Faults of the disk leave it alone. */
     List<Prefix> storedSubnets = List.of();
 
+    /** The same for the reserved subnets. */
+    List<ReservedSubnets.Reserved> reserved = List.of();
+
     boolean power = true;
 
     @Nullable
     SimAgent agent;
+
+    /** False for a host that joins late, until then. */
+    boolean delivered = true;
 
     boolean linkUp = true;
 
@@ -198,7 +205,7 @@ final class SimHost {
 
     /** Runs {@code onlink agent}. Does nothing if one runs already. */
     void start() {
-        if (!power || removed || agent != null) {
+        if (!power || removed || !delivered || agent != null) {
             return;
         }
         boolean search = world.plan().auto()
@@ -240,6 +247,7 @@ final class SimHost {
             world.log(() -> this + " gives up " + subnets);
             new NodeStateFile(disk, name).surrender();
             renumber = true;
+            world.invariants().subnetChecks().gaveUp(this);
             kill();
             start();
         }
@@ -271,6 +279,8 @@ final class SimHost {
             leftAt = world.time().now();
             leftBoot = running.boot();
             running.leave();
+            reserved = List.of();
+            world.invariants().subnetChecks().left(this);
             kill();
         }
     }

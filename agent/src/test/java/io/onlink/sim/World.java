@@ -62,6 +62,7 @@ final class World {
             time.runUntil(at);
             invariants.check();
             if (plan.auto()) {
+                invariants.subnetChecks().check();
                 hosts.forEach(SimHost::renumberIfTaken);
             }
         }

@@ -5,6 +5,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.swim.Lag;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.claim.LocalConstraints;
 import io.onlink.core.mesh.claim.PeerView;
@@ -113,6 +114,7 @@ public final class Agent {
                 new MemberTable.Policy(
                         settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible),
                 context.keyProofs,
+                context.reserved,
                 new PeerEvidence());
         this.admission = new Admission(self, settings, context, members, claim, problems);
         List<Advertisement> cached = context.cachedPeers.stream()
@@ -138,6 +140,11 @@ public final class Agent {
         @Override
         public boolean isUntried(NodeName name) {
             return context.probes.isUntried(name);
+        }
+
+        @Override
+        public Optional<Peer> accepted(NodeName name) {
+            return view.named(name);
         }
 
         /** A neighbour that still waits for its trial is not asked, because a route to it would count as a passed trial. */
@@ -384,7 +391,7 @@ public final class Agent {
         boolean changed = claim.reconsider(members.peers(), admission.isComplete());
         subnetAcks.conflicts(claim.local(), claims).forEach(context.membership::object);
         if (knowsAllHosts(now)) {
-            subnetAcks.due(claim.local(), claims, members::hadAnotherSubnet).forEach(context.membership::acknowledge);
+            subnetAcks.due(claim.local(), claims, members::objectsTo).forEach(context.membership::acknowledge);
         }
         changed |= claim.answer(members.held(
                 view.peers(), subnetAcks.promised(), claim.now().reservations().held()));
@@ -500,6 +507,9 @@ public final class Agent {
         Set<NodeName> silent = members.silent().keySet();
         Collection<Advertisement> claims = settings.site().network().isEmpty() ? List.of() : members.peers();
         viewHash = () -> ViewHash.of(self, now, silent, claims);
+        if (!now.peers().equals(view.peers())) {
+            context.reserved.claimedBy(now);
+        }
         view = now;
     }
 

@@ -4,6 +4,7 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.ProbeResults;
@@ -33,6 +34,7 @@ public final class AgentContext {
     ProbeResults probes = PathFacts.NONE;
     KeyProofs keyProofs = KeyProofs.none();
     Exclusions exclusions = Exclusions.none();
+    ReservedSubnets reserved = ReservedSubnets.of(List.of());
     String subnetAdvice = "choose another --subnet";
     boolean newMesh;
 
@@ -96,6 +98,12 @@ public final class AgentContext {
     /** Sets the hosts that commands take out of the mesh. */
     public AgentContext exclusions(Exclusions hosts) {
         exclusions = hosts;
+        return this;
+    }
+
+    /** Sets the subnets of the hosts that the mesh expects back. */
+    public AgentContext reserved(ReservedSubnets subnets) {
+        reserved = subnets;
         return this;
     }
 

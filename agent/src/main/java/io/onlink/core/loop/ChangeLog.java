@@ -94,9 +94,8 @@ final class ChangeLog {
             case EXPELLED -> LOG.warn("{}: does not answer under a remaining mesh key; removing its routes", name);
             case DELETED -> LOG.info("{}: its agent is silent, and its Node was deleted; removing its routes", name);
             case REMOVED ->
-                LOG.info(
-                        "{}: removed or forgotten by a command, or left behind by a rotation; it has no routes any more",
-                        name);
+                LOG.info("{}: removed by a command, or left behind by a rotation; it has no routes any more", name);
+            case FORGOTTEN -> LOG.info("{}: forgotten by a command", name);
             case REPLACED -> LOG.info("{}: another node has its address; removing its routes", name);
         }
     }

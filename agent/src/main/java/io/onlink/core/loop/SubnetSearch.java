@@ -5,9 +5,11 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.wire.SubnetAckCodec;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
-import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.Reservations.Held;
 import io.onlink.core.mesh.claim.SubnetAcks;
 import io.onlink.core.mesh.claim.SubnetChoice;
+import io.onlink.core.mesh.member.HeldSubnets;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.linux.model.KernelException;
 import java.time.Duration;
 import java.util.Collection;
@@ -46,6 +48,8 @@ public final class SubnetSearch {
     private final LocalUse usedHere;
     private final LongSupplier clock;
     private final boolean hadSubnet;
+    private final HeldSubnets held;
+    private List<Held> answers = List.of();
     private final SubnetAcks ownAcks = new SubnetAcks();
     private final Queue<Ack> received = new ArrayBlockingQueue<>(2 * SubnetAcks.MAX_PEERS);
     private volatile boolean alone = true;
@@ -63,11 +67,14 @@ public final class SubnetSearch {
     public SubnetSearch(
             SubnetChoice.Options options,
             Optional<Prefix> former,
+            ReservedSubnets reserved,
             Membership membership,
             LocalUse usedHere,
             LongSupplier clock) {
         this.self = options.self();
         this.choice = new SubnetChoice(options, former, clock.getAsLong());
+        this.held = new HeldSubnets(reserved);
+        reserved.heldFor(self).forEach(choice::learn);
         this.membership = membership;
         this.usedHere = usedHere;
         this.clock = clock;
@@ -186,15 +193,19 @@ public final class SubnetSearch {
 
     private void tellOthers() {
         Optional<Prefix> wanted = choice.wanted();
-        Advertisement wanting = self.reserving(new Reservations(wanted, List.of()));
+        List<Held> before = answers;
+        answers = held.toTell(choice.members()::stream, Stream::empty, before);
+        Advertisement wanting = self.reserving(choice.advertised(answers));
         if (!wanted.equals(told)) {
             wanted.ifPresent(subnet -> LOG.info("choosing the subnet {}, unless another host has it", subnet));
+        }
+        if (!wanted.equals(told) || !answers.equals(before)) {
             membership.advertise(wanting);
             told = wanted;
         }
         ownAcks.conflicts(wanting, choice.members()).forEach(membership::object);
         if (mesh.complete()) {
-            ownAcks.due(wanting, choice.members(), chooser -> false).forEach(membership::acknowledge);
+            ownAcks.due(wanting, choice.members(), held::objectsTo).forEach(membership::acknowledge);
         }
     }
 
@@ -208,6 +219,11 @@ public final class SubnetSearch {
             return "";
         }
         return mesh.complete() ? choice.exhausted() : "waiting for a seed, which knows the subnets of the other hosts";
+    }
+
+    /** See {@link SubnetChoice#overridden}. */
+    public List<Held> overridden() {
+        return choice.overridden();
     }
 
     /** Whether no subnet is free. Any thread. */

@@ -6,6 +6,7 @@ import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.FormerHost;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
@@ -46,6 +47,11 @@ public final class ListFile<T> {
     /** Reads the file {@code nodes}: the lasting hosts that have not left. */
     public static ListFile<KnownNode> nodes(StateDirectory state) {
         return new ListFile<>(state, StateFile.NODES, KnownNode::parse);
+    }
+
+    /** Reads the file {@code reserved}: the subnets of the hosts that the mesh expects back. */
+    public static ListFile<ReservedSubnets.Reserved> reserved(StateDirectory state) {
+        return new ListFile<>(state, StateFile.RESERVED, ReservedSubnets.Reserved::parse);
     }
 
     /** Reads the file {@code removed}: the hosts that {@code onlink remove} has taken out. */

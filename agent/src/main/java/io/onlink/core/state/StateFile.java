@@ -38,6 +38,9 @@ public enum StateFile {
     FORGOTTEN(
             "a line for each `onlink forget`: its number, the names with commas, the authority's signature or `-`",
             "after a restart, this host cannot tell others which hosts were forgotten"),
+    RESERVED(
+            "a line for each reserved subnet, the oldest first: name, node IP, subnet",
+            "after a restart, this host does not keep new hosts from the subnets of hosts that are gone"),
     NODE_KEY(
             "the private key in hexadecimal, and a line with the host's name",
             "this host has another node key after its next start"),

@@ -12,6 +12,7 @@ import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.claim.SubnetChoice;
 import io.onlink.core.mesh.claim.SubnetPool;
 import io.onlink.core.mesh.grant.Grant;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
@@ -125,9 +126,14 @@ public final class AutoSubnet implements Subsystem {
     }
 
     /** Asks the mesh for a subnet. */
-    public SubnetSearch search(Advertisement self, ClaimPolicy rules, Membership membership, LongSupplier clock) {
+    public SubnetSearch search(
+            Advertisement self,
+            ClaimPolicy rules,
+            ReservedSubnets reserved,
+            Membership membership,
+            LongSupplier clock) {
         search = new SubnetSearch(
-                new SubnetChoice.Options(self, rules, pool), former, membership, this::usedHere, clock);
+                new SubnetChoice.Options(self, rules, pool), former, reserved, membership, this::usedHere, clock);
         return search;
     }
 

@@ -12,6 +12,7 @@ import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Code;
@@ -44,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects the rotation of the mesh key and the removal of hosts to the agent. They have a thread of their own. */
 public final class Rotations implements Subsystem, RotationIo, Recipient.Listener {
-    private static final Set<Departure.Cause> FOR_GOOD =
-            EnumSet.of(Departure.Cause.LEFT, Departure.Cause.DELETED, Departure.Cause.REMOVED);
+    private static final Set<Departure.Cause> FOR_GOOD = EnumSet.of(
+            Departure.Cause.LEFT, Departure.Cause.DELETED, Departure.Cause.REMOVED, Departure.Cause.FORGOTTEN);
 
     /** For display only. */
     private static final InstantSource CLOCK = InstantSource.system();
@@ -63,7 +64,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     private volatile List<NodeName> gone = List.of();
     private volatile boolean complete;
 
-    // Of the thread.
+    // Used only by the thread of the orders.
     private Coordinator.@Nullable Parts parts;
     private @Nullable Coordinator coordinator;
 
@@ -75,7 +76,8 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
      * @param leftUnseen whether other agents say that the run with this boot id left while this agent was stopped
      * @param notesGone whether the status names the hosts that are gone. In Kubernetes, the Nodes say which hosts should exist
      */
-    public record Loop(Runnable passSoon, Runnable leave, LongPredicate leftUnseen, boolean notesGone) {}
+    public record Loop(
+            Runnable passSoon, Runnable leave, LongPredicate leftUnseen, ReservedSubnets reserved, boolean notesGone) {}
 
     /** Reads the state directory later, on its thread. */
     public Rotations(
@@ -153,6 +155,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
                                     news.alive(),
                                     parts().seconds().getAsLong()),
                             news.known().size());
+            loop.reserved.free(name -> !hosts.expects(name));
             gone = hosts.gone().stream().map(KnownNode::name).sorted().toList();
             wakeLoop();
             complete = whole;

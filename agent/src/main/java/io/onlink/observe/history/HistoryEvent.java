@@ -45,7 +45,7 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
         WITHDRAWN,
         /** A peer's node IP changed. */
         READDRESSED,
-        /** A peer's subnets changed. */
+        /** A peer's subnets changed, or its reserved subnet was given to another host. */
         RESIZED,
         /** A claim is refused and gets no route. */
         REFUSED,

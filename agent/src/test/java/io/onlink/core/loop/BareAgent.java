@@ -10,6 +10,7 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.SubnetChoice;
 import io.onlink.core.mesh.member.Reachability;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.daemon.Node;
 import io.onlink.feature.path.Paths;
 import io.onlink.linux.model.KernelException;
@@ -29,6 +30,7 @@ public final class BareAgent {
     public static final Duration RESYNC = Duration.ofSeconds(30);
 
     private final Node node;
+    private final ReservedSubnets reserved;
     private final LongSupplier clock;
     private final EventQueue events = new EventQueue();
     private @Nullable Agent agent;
@@ -37,7 +39,8 @@ public final class BareAgent {
     private @Nullable PassReport last;
     private long due;
 
-    public BareAgent(Node node, LongSupplier clock) {
+    public BareAgent(Node node, ReservedSubnets reserved, LongSupplier clock) {
+        this.reserved = reserved;
         this.node = node;
         this.clock = clock;
     }
@@ -63,6 +66,7 @@ public final class BareAgent {
         agent = node.agent(node.context(membership, events, clock)
                 .askHosts(askHost)
                 .storePeers(keep)
+                .reserved(reserved)
                 .paths(paths::table, paths)
                 .reportTo(report -> {
                     last = report;
@@ -77,7 +81,8 @@ public final class BareAgent {
             Optional<Prefix> former,
             Membership membership,
             SubnetSearch.LocalUse usedHere) {
-        search = new SubnetSearch(options, former, membership, usedHere, clock);
+        search = new SubnetSearch(
+                options, former, reserved.with(node.gossipSettings().remembered()), membership, usedHere, clock);
     }
 
     /** Returns false unless it looks for a subnet, and the acknowledgement is well-formed. */

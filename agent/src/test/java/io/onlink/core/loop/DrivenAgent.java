@@ -11,6 +11,7 @@ import io.onlink.core.mesh.claim.SubnetAcks;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.FakeKernel;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.Reconciler;
@@ -50,6 +51,14 @@ public final class DrivenAgent {
 
     final KeyProofs proofs;
     final Exclusions exclusions = Exclusions.none();
+
+    final List<String> givenOut = new ArrayList<>();
+    List<ReservedSubnets.Reserved> storedReserved = List.of();
+    final ReservedSubnets reserved = new ReservedSubnets(
+            List.of(),
+            list -> storedReserved = list,
+            (held, taker) -> givenOut.add(held.subnet() + " from " + held.owner() + " to " + taker));
+    final List<Advertisement> acknowledged = new ArrayList<>();
 
     /** The claims whose addresses the agent has asked. */
     final List<Advertisement> toConfirm = new ArrayList<>();
@@ -128,6 +137,7 @@ public final class DrivenAgent {
                 .reportTo(reports::add)
                 .keyProofs(proofs)
                 .exclusions(exclusions)
+                .reserved(reserved)
                 .storeClaim(storedClaims::add)
                 .cachedPeers(cachedPeers)
                 .storePeers(storedPeers::add);
@@ -192,6 +202,11 @@ public final class DrivenAgent {
         @Override
         public void object(SubnetAcks.Conflict conflict) {
             objections.add(conflict);
+        }
+
+        @Override
+        public void acknowledge(Advertisement chooser) {
+            acknowledged.add(chooser);
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.claim.ChoiceOptions;
 import io.onlink.core.mesh.claim.ClaimPolicies;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ class SubnetSearchTest {
             ChoiceOptions.of(
                     Claims.one("m 172.16.0.13 @0"), ClaimPolicies.of(OVERLAY, 8, Optional.empty()), OVERLAY, 24),
             Optional.empty(),
+            ReservedSubnets.of(List.of()),
             new Unheard(),
             () -> {
                 reads++;

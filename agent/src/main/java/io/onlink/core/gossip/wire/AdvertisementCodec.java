@@ -62,10 +62,12 @@ public final class AdvertisementCodec {
         site.nat().ifPresent(nat -> message.setPrivateIp(nat.privateIp().bits()));
         Reservations reservations = advertisement.reservations();
         reservations.wanted().ifPresent(subnet -> message.setWanted(prefix(subnet)));
+        reservations.wantedIpv6().ifPresent(subnet -> message.setWantedIpv6(prefix(subnet)));
         reservations
                 .held()
                 .forEach(held -> message.addHeld(io.onlink.proto.v1.Held.newBuilder()
                         .setOwner(held.owner().text())
+                        .setAge(held.age())
                         .setSubnet(prefix(held.subnet()))));
         advertisement
                 .run()
@@ -170,9 +172,12 @@ public final class AdvertisementCodec {
                         message.getEstablished(),
                         new Reservations(
                                 message.hasWanted() ? Optional.of(prefix(message.getWanted())) : Optional.empty(),
+                                message.hasWantedIpv6()
+                                        ? Optional.of(prefix(message.getWantedIpv6()))
+                                        : Optional.empty(),
                                 message.getHeldList().stream()
                                         .map(held -> new Reservations.Held(
-                                                new NodeName(held.getOwner()), prefix(held.getSubnet())))
+                                                new NodeName(held.getOwner()), prefix(held.getSubnet()), held.getAge()))
                                         .toList())),
                 new Capabilities(
                         Feature.decode(message.getFeatures()),

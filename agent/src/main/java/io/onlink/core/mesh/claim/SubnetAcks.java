@@ -1,6 +1,5 @@
 package io.onlink.core.mesh.claim;
 
-import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Peer;
@@ -82,9 +81,8 @@ public final class SubnetAcks {
     }
 
     private static boolean competes(Advertisement other, Advertisement chooser) {
-        Prefix wanted = chooser.reservations().wanted().orElseThrow();
         return other.boot() != chooser.boot()
                 && Stream.concat(other.subnets().stream(), other.reservations().wanted().stream())
-                        .anyMatch(wanted::overlaps);
+                        .anyMatch(chooser.reservations()::wants);
     }
 }

@@ -5,12 +5,16 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Reservations.Held;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,6 +24,9 @@ import java.util.Set;
  * <p>The node tells all others which subnet it wants. It has the subnet when every live member has {@link SubnetAcks acknowledged}
  * it, or else after {@link #SETTLE} without an objection. It wants only what no node claims, wants or still routes. Two nodes that
  * begin at the same time can want the same subnet: the one with the lower name keeps it, and the other one chooses again.
+ *
+ * <p>The node avoids the subnets that are reserved for other hosts. If no other subnet is free, it takes the one with the oldest
+ * reservation. Its own former subnet counts as free, because a member that was off may have an outdated reservation.
  *
  * <p>Times are arguments, in nanoseconds of a monotonic clock.
  */
@@ -53,6 +60,12 @@ public final class SubnetChoice {
 
     /** Subnets of silent nodes that others still route. They name each one only as long as this node wants it. */
     private final Set<Prefix> held = new HashSet<>();
+
+    /** The reservations for other hosts that this node has heard of. */
+    private final Map<Prefix, Held> reserved = new HashMap<>();
+
+    /** Whether the node wants a reserved subnet, because it has found no other. */
+    private boolean lastResort;
 
     private Optional<Prefix> wanted = Optional.empty();
     private Optional<HostAddress> nameUsedBy = Optional.empty();
@@ -93,6 +106,33 @@ public final class SubnetChoice {
     /** The subnet that this node wants now. Empty if it knows too little to choose one, or if none is free. */
     public Optional<Prefix> wanted() {
         return wanted;
+    }
+
+    /** What this node advertises, together with its answers to other choosers. */
+    public Reservations advertised(List<Held> answers) {
+        return new Reservations(
+                wanted,
+                wanted.flatMap(subnet -> pool.subnets(subnet).stream().skip(1).findFirst()),
+                answers);
+    }
+
+    /** The reservations that end if this node takes the wanted subnet. */
+    public List<Held> overridden() {
+        Reservations own = advertised(List.of());
+        return reserved.values().stream()
+                .filter(one -> lastResort && own.wants(one.subnet()))
+                .toList();
+    }
+
+    /** Takes what this node or a member knows about a subnet. */
+    public void learn(Held one) {
+        if (one.owner().equals(name)) {
+            remember(one.subnet());
+        } else if (one.age() > 0) {
+            reserved.put(one.subnet(), one);
+        } else {
+            held.add(one.subnet());
+        }
     }
 
     /** Why no subnet is free, and what to do. */
@@ -210,8 +250,9 @@ public final class SubnetChoice {
         used.addAll(rivals);
         Optional<Prefix> best = former.filter(subnet -> pool.isFree(subnet, used));
         if (best.isEmpty() && mesh.complete()) {
-            best = pool.find(name, used);
+            best = find(used);
         }
+        keep &= !isReserved(wanted) || (lastResort && (best.isEmpty() || isReserved(best)));
         if (best.isEmpty() && now - since >= FORGET.toNanos()) {
             held.clear();
             since = now;
@@ -220,6 +261,28 @@ public final class SubnetChoice {
             restart(now);
             wanted = best;
         }
+        lastResort = isReserved(wanted);
+    }
+
+    private boolean isReserved(Optional<Prefix> subnet) {
+        return subnet.isPresent() && !subnet.equals(former) && !pool.isFree(subnet.get(), reserved.keySet());
+    }
+
+    /** Ends one reservation after another, the oldest first, until a subnet is free. */
+    private Optional<Prefix> find(Set<Prefix> used) {
+        if (pool.find(name, used).isEmpty()) {
+            return Optional.empty();
+        }
+        List<Prefix> avoided = new ArrayList<>(used);
+        reserved.values().stream()
+                .sorted(Comparator.comparingInt(Held::age).thenComparing(Held::subnet))
+                .forEach(one -> avoided.add(one.subnet()));
+        Optional<Prefix> found = pool.find(name, avoided);
+        while (found.isEmpty()) {
+            avoided.remove(avoided.size() - 1);
+            found = pool.find(name, avoided);
+        }
+        return found;
     }
 
     /** After a fast reboot, gossip may still have the run from before the host was renamed. */
@@ -243,13 +306,7 @@ public final class SubnetChoice {
                 .forEach(owner -> used.addAll(owner.subnets()));
         for (Advertisement other : others) {
             used.add(Prefix.of(other.nodeIp(), 32));
-            for (Held one : other.reservations().held()) {
-                if (one.owner().equals(name)) {
-                    remember(one.subnet());
-                } else {
-                    held.add(one.subnet());
-                }
-            }
+            other.reservations().held().forEach(this::learn);
         }
         used.addAll(held);
         return used;

@@ -26,6 +26,8 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
         /** Its agent is silent, and its Kubernetes Node was deleted. */
         DELETED,
         /** By {@code onlink remove}, or left behind by a rotation. */
-        REMOVED
+        REMOVED,
+        /** By {@code onlink forget}. The peer had lost its routes before. */
+        FORGOTTEN
     }
 }

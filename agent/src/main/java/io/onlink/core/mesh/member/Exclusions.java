@@ -5,7 +5,7 @@ import io.onlink.core.mesh.NodeName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public final class Exclusions {
     private volatile Map<NodeName, List<Removal>> byName = Map.of();
     private Optional<Set<NodeName>> kept = Optional.empty();
     private OptionalLong removedAt = OptionalLong.empty();
-    private final Set<NodeName> forgotten = new HashSet<>();
+    private final Map<NodeName, Departure.Cause> dropped = new HashMap<>();
     private boolean news;
     private volatile List<Advertisement> heard = List.of();
 
@@ -90,17 +90,22 @@ public final class Exclusions {
         news = true;
     }
 
-    /** These hosts are no longer to be listed as dead. */
-    public synchronized void forget(Collection<NodeName> names) {
-        forgotten.addAll(names);
+    /** Carries out {@code onlink forget} for these hosts without routes. */
+    public void forget(Collection<NodeName> names) {
+        drop(names, Departure.Cause.FORGOTTEN);
+    }
+
+    /** The mesh no longer expects these hosts back, if they have lost their routes. */
+    public synchronized void drop(Collection<NodeName> names, Departure.Cause cause) {
+        names.forEach(name -> dropped.put(name, cause));
         news = true;
     }
 
-    /** Returns each once. */
-    synchronized Set<NodeName> takeForgotten() {
-        Set<NodeName> names = Set.copyOf(forgotten);
-        forgotten.clear();
-        return names;
+    /** Returns each host once. */
+    synchronized Map<NodeName, Departure.Cause> takeDropped() {
+        Map<NodeName, Departure.Cause> hosts = new HashMap<>(dropped);
+        dropped.clear();
+        return hosts;
     }
 
     /** Whether the loop has something to read. */

@@ -54,6 +54,11 @@ public final class MemberTable {
         /** Whether only the tunnel leads to the peer, and no answer has come through it yet. */
         boolean isUntried(NodeName name);
 
+        /** The peer with those of its subnets that have routes; empty if none has. */
+        default Optional<Peer> accepted(NodeName name) {
+            return Optional.empty();
+        }
+
         /** How the peer can be asked after the loss of its routes; empty if it cannot. */
         default Optional<Absence> absence(NodeName name) {
             return Optional.empty();
@@ -73,7 +78,10 @@ public final class MemberTable {
     private final KeyExpiry keyExpiry;
     private final Evidence evidence;
     private final HeardRuns runs;
-    private final HeldSubnets subnets = new HeldSubnets();
+    private final HeldSubnets subnets;
+
+    /** All that the table keeps of a peer that is gone. */
+    private final ReservedSubnets reserved;
 
     /** The alive, silent and absent peers. They are mostly in the order of names, as gossip reports them. That saves sorting. */
     private final Map<NodeName, PeerRecord> records = new LinkedHashMap<>();
@@ -91,7 +99,9 @@ public final class MemberTable {
     /** Whether nothing was heard since the last question that left a peer isolated. */
     private boolean alone;
 
-    public MemberTable(Policy policy, KeyProofs proofs, Evidence evidence) {
+    public MemberTable(Policy policy, KeyProofs proofs, ReservedSubnets reserved, Evidence evidence) {
+        this.reserved = reserved;
+        this.subnets = new HeldSubnets(reserved);
         this.evidence = evidence;
         this.proofs = proofs;
         this.keyExpiry = new KeyExpiry(proofs, this::hearsPeerWithKey, this::keepsRoutesAlone);
@@ -101,6 +111,11 @@ public final class MemberTable {
 
     private void move(PeerRecord peer, PeerState next, PeerState.Reason reason) {
         changes.add(new Change(peer.name(), peer.state, next, reason));
+        if (next == PeerState.FORMER) {
+            reserved.free(peer.name()::equals);
+        } else if (peer.state.hasRoutes() && !next.hasRoutes()) {
+            evidence.accepted(peer.name()).ifPresent(reserved::reserve);
+        }
         peer.state = next;
         silent.include(peer, next == PeerState.SILENT);
         absent.include(peer, next == PeerState.ABSENT);
@@ -170,7 +185,8 @@ public final class MemberTable {
             return;
         }
         if (claim.subnets().isEmpty()) {
-            subnets.remember(before);
+            subnets.claimsNothing(before, claim);
+            evidence.accepted(claim.name()).filter(any -> !claim.isEphemeral()).ifPresent(reserved::reserve);
         }
         peer.claim = claim;
         alone &= peer.state != PeerState.SILENT;
@@ -187,6 +203,7 @@ public final class MemberTable {
     /** Ends the routes of an alive or silent peer. */
     private void endRoutes(PeerRecord peer, Cause cause, long now) {
         runs.forget(peer.claim);
+        subnets.forgetSearch(peer.name());
         left += cause == Cause.LEFT || cause == Cause.DELETED || cause == Cause.REMOVED ? 1 : 0;
         if (cause != Cause.LEFT && cause != Cause.REMOVED) {
             subnets.remember(peer.claim);
@@ -359,14 +376,15 @@ public final class MemberTable {
     }
 
     /** Takes a host out by a command, in any state. A host without routes is among the {@link #departures} again. */
-    void exclude(NodeName name, long now) {
+    void exclude(NodeName name, Cause cause, long now) {
         PeerRecord peer = records.get(name);
         if (peer == null) {
-            departures.put(name, new Departure(Cause.REMOVED, now));
+            reserved.free(name::equals);
+            departures.put(name, new Departure(cause, now));
         } else if (peer.state.hasRoutes()) {
-            endRoutes(peer, Cause.REMOVED, now);
+            endRoutes(peer, cause, now);
         } else {
-            move(peer, PeerState.FORMER, new Departure(Cause.REMOVED, now));
+            move(peer, PeerState.FORMER, new Departure(cause, now));
         }
     }
 
@@ -379,9 +397,9 @@ public final class MemberTable {
                 told);
     }
 
-    /** Whether a node that chooses its subnet has had another one than it wants now. */
-    public boolean hadAnotherSubnet(Advertisement chooser) {
-        return subnets.hadAnother(chooser);
+    /** See {@link HeldSubnets#objectsTo}. */
+    public boolean objectsTo(Advertisement chooser) {
+        return subnets.objectsTo(chooser);
     }
 
     /** The silent peers whose hosts are to be asked now. Each result comes back by {@link #answered}. */

@@ -110,12 +110,14 @@ public final class NodeKeyCheck {
             kept = Optional.of(new HashSet<>(names));
             keptUntil = now + AFTER_ROTATION.toNanos();
         });
-        exclusions.takeForgotten().stream()
-                .filter(name -> members.peer(name) == null)
-                .forEach(name -> members.exclude(name, now));
+        exclusions.takeDropped().forEach((name, cause) -> {
+            if (members.peer(name) == null) {
+                members.exclude(name, cause, now);
+            }
+        });
         members.peers().stream()
                 .filter(peer -> exclusions.isRemoved(peer) || isLeftOut(peer))
-                .forEach(peer -> members.exclude(peer.name(), now));
+                .forEach(peer -> members.exclude(peer.name(), Departure.Cause.REMOVED, now));
     }
 
     private boolean isLeftOut(Advertisement claim) {

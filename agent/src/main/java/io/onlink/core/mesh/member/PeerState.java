@@ -17,7 +17,7 @@ package io.onlink.core.mesh.member;
  *
  *  |------- has routes ---------|
  *                         |-- its kernel is asked ---|
- *  |--------------------- the mesh expects it back ----------------------|
+ *  |------- the mesh expects it back, and its subnets stay its own ------|
  *
  * event                                            next state         routes
  * gossip hears the peer's agent, in any state      ALIVE              stay or return

@@ -217,6 +217,11 @@ public final class Hosts {
                 .toList();
     }
 
+    /** Whether this is a lasting host that has not left, and was not forgotten, removed or replaced. */
+    public boolean expects(NodeName name) {
+        return known.containsKey(name) && !former.containsKey(name);
+    }
+
     /** The former hosts that went without a leave since the last rotation. The latest is last. */
     List<FormerHost> lostWithKey() {
         return former.values().stream()

@@ -8,6 +8,7 @@ import io.onlink.base.crypto.TokenBucket;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.key.Purpose;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.Removal;
@@ -171,7 +172,7 @@ public final class Recipient {
             NodeName name = removal.node().name();
             if (hosts.find(name).map(host -> removal.covers(host.node())).orElse(true)) {
                 hosts.drop(List.of(name));
-                hosts.exclusions.forget(List.of(name));
+                hosts.exclusions.drop(List.of(name), Departure.Cause.REMOVED);
             }
             listener.removed(removal, sender.name());
         }
@@ -281,7 +282,7 @@ public final class Recipient {
         left.forEach(kept::remove);
         hosts.drop(left);
         hosts.keyRetired();
-        hosts.exclusions.forget(left);
+        hosts.exclusions.drop(left, Departure.Cause.REMOVED);
         hosts.exclusions.keepOnly(kept);
         listener.keysChanged("retired all mesh keys but " + key, sender.name());
     }

@@ -18,6 +18,7 @@ import io.onlink.core.mesh.grant.Grants;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.mesh.member.Reachability;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,7 @@ class LansTest {
         MemberTable members = new MemberTable(
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
+                ReservedSubnets.of(List.of()),
                 name -> false);
         Advertisement standby = offers(B, "192.168.75.0/24");
         members.gossip(
@@ -83,6 +85,7 @@ class LansTest {
         MemberTable members = new MemberTable(
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
+                ReservedSubnets.of(List.of()),
                 name -> false);
         Advertisement standby = offers(B, "192.168.75.0/24");
         Advertisement gateway = offers(C, "192.168.75.0/24");

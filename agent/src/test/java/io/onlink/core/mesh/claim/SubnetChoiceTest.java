@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Host m looks for a /24 in an overlay of four. Alone, it takes 10.42.1.0/24: the hash of "m" is 109. */
@@ -62,6 +63,40 @@ class SubnetChoiceTest {
 
     private double settlesIn(double seconds) {
         return choice.untilSettled(nanos(seconds)) / 1e9;
+    }
+
+    /** Host h has the last subnet. The numbers are those of the reserved subnets, the newest first. */
+    private static Advertisement reserves(int... numbers) {
+        return Claims.one("h 172.16.0.8 10.42.3.0/24")
+                .reserving(new Reservations(
+                        Optional.empty(),
+                        IntStream.range(0, numbers.length)
+                                .mapToObj(i -> new Held(
+                                        new NodeName("gone" + numbers[i]),
+                                        Prefix.parse("10.42." + numbers[i] + ".0/24"),
+                                        i + 1))
+                                .toList()));
+    }
+
+    @Test
+    void reservedSubnetIsLeftWhileAnotherIsFree() {
+        assertThat(hear(1, reserves())).isEqualTo(FIRST.toString());
+        assertThat(hear(2, reserves(1, 2))).isEqualTo("10.42.0.0/24");
+        assertThat(choice.overridden()).isEmpty();
+    }
+
+    @Test
+    void fullOverlayGivesOutTheOldestReservation() {
+        assertThat(hear(1, reserves(1, 0, 2))).isEqualTo("10.42.2.0/24");
+        assertThat(hear(2, reserves(), wants("z", "10.42.2.0/24"))).isEqualTo("10.42.2.0/24");
+        assertThat(hear(3, reserves(), wants("b", "10.42.2.0/24"))).isEqualTo("10.42.0.0/24");
+        assertThat(choice.overridden()).extracting(held -> held.owner().text()).containsExactly("gone0");
+    }
+
+    @Test
+    void outdatedReservationDoesNotRenumberAHost() {
+        choice = choice(Optional.of(FIRST));
+        assertThat(hear(1, reserves(1))).isEqualTo(FIRST.toString());
     }
 
     @Test

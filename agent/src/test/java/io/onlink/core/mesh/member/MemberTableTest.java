@@ -38,6 +38,7 @@ class MemberTableTest {
         return new MemberTable(
                 new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true),
                 KeyProofs.none(),
+                ReservedSubnets.of(List.of()),
                 name -> false);
     }
 
@@ -86,7 +87,10 @@ class MemberTableTest {
     @Test
     void silenceThroughATunnelThatHasNeverWorkedIsLimitedByHold() {
         peers = new MemberTable(
-                new MemberTable.Policy(HOLD, false, true, claim -> true), KeyProofs.none(), B.name()::equals);
+                new MemberTable.Policy(HOLD, false, true, claim -> true),
+                KeyProofs.none(),
+                ReservedSubnets.of(List.of()),
+                B.name()::equals);
         gossip(0, B, C, D);
         gossip(10, C, D);
         ask(10, NO_ANSWER);
@@ -112,7 +116,10 @@ class MemberTableTest {
     void gatewayGivesUpItsLanBeforeItsRoutes() {
         Attachment lan = new Attachment(List.of(Prefix.parse("192.168.7.0/24")), 0, 0);
         peers = new MemberTable(
-                new MemberTable.Policy(HOLD, false, true, claim -> true), KeyProofs.none(), B.name()::equals);
+                new MemberTable.Policy(HOLD, false, true, claim -> true),
+                KeyProofs.none(),
+                ReservedSubnets.of(List.of()),
+                B.name()::equals);
         gossip(0, B.attached(lan), C, D);
         gossip(10, C, D);
         ask(10, Reachability.LATE);

@@ -32,7 +32,10 @@ class NodeKeyCheckTest {
     private final NodeKeyPair keyOfM = NodeKeyPair.generate(random);
     private final Advertisement b = KeyedClaim.of(B, keyOfB).run(50, 5).signed();
     private final MemberTable members = new MemberTable(
-            new MemberTable.Policy(Duration.ofMinutes(5), false, true, claim -> true), KeyProofs.none(), name -> false);
+            new MemberTable.Policy(Duration.ofMinutes(5), false, true, claim -> true),
+            KeyProofs.none(),
+            ReservedSubnets.of(List.of()),
+            name -> false);
     private final Exclusions exclusions = Exclusions.none();
     private final List<Advertisement> asked = new ArrayList<>();
     private final List<Advertisement> confirmed = new ArrayList<>();

@@ -19,6 +19,7 @@ import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.mesh.member.NodeKeyCheck;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.state.StoredKeys;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Order.Step;
@@ -231,6 +232,7 @@ public class RecipientTest {
                 new MemberTable(
                         new MemberTable.Policy(Duration.ZERO, false, true, claim -> true),
                         KeyProofs.none(),
+                        ReservedSubnets.of(List.of()),
                         name -> false),
                 ClaimPolicies.of(List.of(), 8, Optional.empty()),
                 b.hosts().exclusions,
