@@ -29,7 +29,7 @@ public final class KnownSubnets {
     /** All subnets of earlier runs count as lost at first, and a large mesh has more than {@link #MAX_LOST}. */
     private final int maxLost;
 
-    /** Who had each subnet last, if that was in this run. A LAN has no owner: its gateway may only have lost the link. */
+    /** Who had each subnet last, if that is known. A LAN has no owner: its gateway may only have lost the link. */
     private final Map<Prefix, NodeName> owners = new HashMap<>();
 
     /** Node IPs that were inside a LAN. A lost peer in there could not return if its address were unreachable. */
@@ -84,12 +84,17 @@ public final class KnownSubnets {
         return Stream.concat(lost.stream(), routed.stream()).toList();
     }
 
+    /** Sets the owner of a subnet of an earlier run. */
+    void wasOf(Prefix subnet, NodeName owner) {
+        owners.put(subnet, owner);
+    }
+
     /** The subnets and LANs that no present peer has. */
     Stream<Prefix> lost() {
         return lost.stream();
     }
 
-    /** Forgets some subnets. The test also gets the last owner, which is unknown for a LAN and for the subnets of earlier runs. */
+    /** Forgets some subnets. The test also gets the last owner, which is unknown for a LAN and for some subnets of earlier runs. */
     void forget(BiPredicate<Prefix, Optional<NodeName>> which) {
         for (Set<Prefix> subnets : List.of(lost, routed)) {
             subnets.removeIf(subnet -> which.test(subnet, Optional.ofNullable(owners.get(subnet))));

@@ -12,6 +12,7 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.ListFile;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>With {@code overlay-unreachable}, the overlay.
  *   <li>Each LAN that has had a gateway.
- *   <li>The subnets of present and dead peers, unless the overlay's route covers them. The route is there before it is needed, because
+ *   <li>The subnets of the peers that the mesh expects back, unless the overlay's route covers them. The route is there before it is needed, because
  *       the tunnel may go down while no agent runs.
  *   <li>With {@code encrypt: require}, the subnets of all present and former peers.
  * </ul>
@@ -67,6 +68,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private final boolean required;
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
+    private final List<ReservedSubnets.Reserved> reservedAtStart;
     private final LostLans lostLans = new LostLans();
 
     /** Why prefixes of the overlay get no route. */
@@ -89,6 +91,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         this.required = config.encrypt() == Config.Encrypt.REQUIRE;
         this.nameServers = nameServers;
         this.file = ListFile.subnets(state);
+        this.reservedAtStart = ListFile.reserved(state).last();
         if (needsAdvice()) {
             LOG.warn("{}", ADVICE);
         }
@@ -146,10 +149,10 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                 .filter(peer ->
                         hosts.containsKey(peer.name()) && peer.features().contains(Feature.EPHEMERAL))
                 .forEach(peer -> gone.add(peer.name()));
-        // The state file has no owners, but 'onlink forget' forgets all dead hosts at once.
-        boolean byCommand = hosts.values().stream().anyMatch(how -> how.cause() == Departure.Cause.REMOVED);
+        // The owner of a stored subnet may be unknown, but 'onlink forget' forgets all hosts that are gone.
+        boolean all = hosts.values().stream().anyMatch(how -> how.cause() == Departure.Cause.FORGOTTEN);
         known.forget((subnet, owner) ->
-                isInOverlay(subnet) && owner.map(gone::contains).orElse(byCommand));
+                isInOverlay(subnet) && owner.map(gone::contains).orElse(all));
     }
 
     @Override
@@ -163,6 +166,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             List<Advertisement> cached = PeerCacheFile.read(config.stateDir());
             cached.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
             known = new KnownSubnets(earlierSubnets(dump, cached));
+            for (ReservedSubnets.Reserved one : reservedAtStart) {
+                known.wasOf(one.subnet(), one.owner());
+            }
         }
         Set<Prefix> networks = new HashSet<>(ownSubnets);
         networks.addAll(networks(config, dump));

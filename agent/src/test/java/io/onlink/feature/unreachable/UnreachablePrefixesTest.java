@@ -15,8 +15,10 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -237,8 +239,24 @@ class UnreachablePrefixesTest {
         Namespace.inside(() -> {
             agent("--overlay-cidr=10.42.0.0/16", "");
             assertThat(routes()).isEqualTo(TO_B);
-            departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.REMOVED);
+            departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.FORGOTTEN);
             assertThat(routes()).isEmpty();
+        });
+    }
+
+    /** The subnet is from the previous run. Host b is removed or forgotten. */
+    @ParameterizedTest
+    @CsvSource({"'', REMOVED, true", "c, REMOVED, true", "c, FORGOTTEN, true", "b, REMOVED, false"})
+    void commandUncoversOnlyTheSubnetOfItsHost(String owner, Departure.Cause cause, boolean unreachable)
+            throws Exception {
+        Namespace.inside(() -> {
+            departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.NO_ANSWER, withB());
+            if (!owner.isEmpty()) {
+                ListFile.reserved(StateDirectory.of(state))
+                        .keep(List.of(ReservedSubnets.Reserved.parse(owner + " 172.16.165.244 10.42.2.0/24")));
+            }
+            departs("--overlay-cidr=10.42.0.0/16", cause);
+            assertThat(routes()).isEqualTo(unreachable ? TO_B : "");
         });
     }
 
