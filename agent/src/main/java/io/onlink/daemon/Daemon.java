@@ -114,8 +114,8 @@ public final class Daemon {
             Runnable restart,
             AtomicReference<@Nullable Ipv4> foundAddress) {}
 
-    /** A node whose tunnel is up. */
-    private record Prepared(Node node, Platform.Routing routing, TrafficMetrics traffic) {}
+    /** A node whose tunnel is up. A new node knows no peer from an earlier run. */
+    private record Prepared(Node node, Platform.Routing routing, TrafficMetrics traffic, boolean isNew) {}
 
     /** A node in the mesh. */
     record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
@@ -238,7 +238,7 @@ public final class Daemon {
             throw ExitException.config(
                     "grant: it names a node key, but with so many subnets this host's claim has no room for a signature; sign one with fewer prefixes, or without --node-key");
         }
-        return new Prepared(node, routing, traffic);
+        return new Prepared(node, routing, traffic, node.gossipSettings().remembered().isEmpty() && dump.table().routes().isEmpty());
     }
 
     /** Connects gossip and kernel notifications to the loop, and starts them and the subsystems. */
@@ -315,7 +315,7 @@ public final class Daemon {
             GossipSockets sockets,
             KernelMonitor monitor,
             ConvergenceTimer convergence) {
-        Consumer<PassReport> nodeIpWatch = watchNodeIp(startup, sockets);
+        Consumer<PassReport> nodeIpWatch = watchNodeIp(startup, host.isNew, sockets);
         return report -> {
             monitor.watch(report.conflicts());
             monitor.watchRoutesTo(
@@ -391,19 +391,13 @@ public final class Daemon {
         }
     }
 
-    /** Stops the agent when a detected node IP has changed. */
-    private Consumer<PassReport> watchNodeIp(Startup startup, GossipIo timer) {
+    /** Ends the run when a detected node IP has changed. */
+    private Consumer<PassReport> watchNodeIp(Startup startup, boolean newHost, GossipIo timer) {
         NodeIpWatch watch = new NodeIpWatch(
-                (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard),
+                (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard), newHost,
                 () -> timer.schedule(events::kernelChanged, NodeIpWatch.SETTLED.toNanos()));
         return report -> Optional.ofNullable(report.result())
                 .flatMap(result -> watch.check(result.dump(), report.status().viewComplete(), System.nanoTime()))
-                .ifPresent(now -> {
-                    LOG.error(
-                            "the node IP changed from {} to {}; stopping, so that the service manager starts the agent with the new one",
-                            startup.links().nodeIp(),
-                            now);
-                    control.end(End.NEW_NODE_IP);
-                });
+                .ifPresent(now -> control.nodeIpChanged(startup, now, watch.movesAtOnce()));
     }
 }

@@ -1,5 +1,6 @@
 package io.onlink.daemon;
 
+import io.onlink.core.state.FactsFile;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
@@ -102,6 +103,18 @@ public final class RunControl implements ControlApi.Agent {
     synchronized void end(End reason) {
         end = reason.compareTo(end) > 0 ? reason : end;
         events.stop();
+    }
+
+    /** See {@code NodeIpWatch.movesAtOnce}. */
+    void nodeIpChanged(Startup startup, Ipv4 now, boolean atOnce) {
+        if (atOnce) {
+            // Otherwise a later run would return to the present link.
+            startup.memory().facts().keep(FactsFile.Fact.CARD, List.of());
+            startup.followSeed(now, () -> end(End.RESTART));
+        } else {
+            LOG.error("the node IP changed from {} to {}; stopping, so that the service manager starts the agent with the new one", nodeIp, now);
+            end(End.NEW_NODE_IP);
+        }
     }
 
     synchronized End reason() {

@@ -1,5 +1,6 @@
 package io.onlink.daemon;
 
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Prefix;
@@ -65,7 +66,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
             });
             Daemon.start(loaded, shared.subsystems(), sockets, driver);
             chosen = search.run(events, this::duringSearch);
-            if (chosen.isEmpty()) {
+            if (chosen.isEmpty() || followsSeed()) {
                 driver.leave();
                 return Optional.empty();
             }
@@ -79,10 +80,18 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
         return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
     }
 
+    /** Ends this run if the route to the seed gives another node IP now. Returns whether it did. */
+    private boolean followsSeed() throws KernelException {
+        Optional<Ipv4> other = loaded.host().otherNodeIp(loaded.kernel().dump(), loaded.links(), false);
+        other.ifPresent(source -> loaded.followSeed(source, shared.restart()));
+        return other.isPresent();
+    }
+
     private void duringSearch() {
         shared.watchdog().passed(LoopWatchdog.ROUTES);
         try {
             loaded.unreachable().install(loaded.kernel());
+            boolean unused = followsSeed();
             if (EarlyAccess.restore(loaded.config())) {
                 LOG.info("the access rules were missing; wrote them");
             }

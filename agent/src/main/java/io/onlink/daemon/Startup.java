@@ -1,5 +1,6 @@
 package io.onlink.daemon;
 
+import org.slf4j.LoggerFactory;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.BadKeyFile;
@@ -266,6 +267,12 @@ public record Startup(
                 autoSubnet,
                 encryption,
                 unreachable);
+    }
+
+    /** The route to the seed has appeared after the start, and the next run takes its source. */
+    void followSeed(Ipv4 source, Runnable restart) {
+        LoggerFactory.getLogger(Startup.class).info("the route to the seed has the source {} now, not {}; starting again with that node IP", source, links.nodeIp());
+        restart.run();
     }
 
     /** The seed that gave the node IP counts before gossip has resolved it. Under an unreachable route, the next start would fail. */

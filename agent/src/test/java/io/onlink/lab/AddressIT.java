@@ -1,5 +1,7 @@
 package io.onlink.lab;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -122,9 +124,10 @@ class AddressIT extends OnHosts {
         awaitStop(agent, "the node IP changed from 172.31.7.1 to 172.31.7.77; stopping");
     }
 
-    /** While eth0 has no address, the route to the seed uses eth1. */
-    @Test
-    void agentStopsWhenTheRightAddressAppears() throws Exception {
+    /** While eth0 has no address, the route to the seed uses eth1. Afterwards the seed could answer both addresses. */
+@ParameterizedTest
+@ValueSource(strings = {"10.42.1.0/24", "auto"})
+    void newHostFollowsALateRouteToItsSeed(String subnet) throws Exception {
         net.agent(2);
         net.ip(1, "link add eth1 type veth peer name eth1-far");
         net.ip(1, "link set eth1-far up");
@@ -132,13 +135,10 @@ class AddressIT extends OnHosts {
         net.ip(1, "addr add 192.0.2.5/24 dev eth1");
         net.ip(1, "route add default via 192.0.2.1 dev eth1");
         net.ip(1, "addr del 172.31.7.1/24 dev eth0");
-        String[] found = {"--subnet", "10.42.1.0/24", "--seed", "172.31.7.2"};
-        Process agent = net.start(1, net.agentCommand(1, found));
+        net.ip(2, "route add 192.0.2.5 via 172.31.7.1");
+        net.start(1, net.agentCommand(1, "--subnet", subnet, "--overlay-cidr", "10.42.1.0/24", "--seed", "172.31.7.2"));
         net.awaitLog(1, "node IP 192.0.2.5 detected by the route to the seed 172.31.7.2:5114");
-        net.awaitLog(1, "advertises");
         net.ip(1, "addr add 172.31.7.1/24 dev eth0");
-        awaitStop(agent, "the node IP changed from 192.0.2.5 to 172.31.7.1; stopping");
-        net.start(1, net.agentCommand(1, found));
         net.awaitRoutes(2, net.routesTo(1));
     }
 

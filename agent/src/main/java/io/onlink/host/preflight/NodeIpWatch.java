@@ -22,11 +22,16 @@ public final class NodeIpWatch {
     }
 
     private final Finder finder;
+    private final boolean newHost;
     private final Runnable checkLater;
     private OptionalLong since = OptionalLong.empty();
 
-    /** Calls {@code checkLater} to ask for another check after {@link #SETTLED}. */
-    public NodeIpWatch(Finder finder, Runnable checkLater) {
+    /** Whether another host has answered while the route to the seed had the node IP. An answer alone may have come by a late route. */
+    private boolean confirmed;
+
+    /** Calls {@code checkLater} to ask for another check after {@link #SETTLED}. A {@code newHost} has had no peer yet. */
+    public NodeIpWatch(Finder finder, boolean newHost, Runnable checkLater) {
+this.newHost = newHost;
         this.finder = finder;
         this.checkLater = checkLater;
     }
@@ -35,17 +40,23 @@ public final class NodeIpWatch {
     public Optional<Ipv4> check(Dump dump, boolean heard, long now) {
         Optional<Ipv4> other;
         try {
-            other = finder.other(dump, heard);
+            other = finder.other(dump, confirmed);
         } catch (KernelException e) {
             LOG.debug("cannot check the node IP: {}", e.text());
             return Optional.empty();
         }
+        confirmed |= heard && other.isEmpty();
         if (other.isEmpty()) {
             since = OptionalLong.empty();
         } else if (since.isEmpty()) {
             since = OptionalLong.of(now);
             checkLater.run();
         }
-        return other.filter(found -> now - since.orElse(now) >= SETTLED.toNanos());
+        return other.filter(found -> movesAtOnce() || now - since.orElse(now) >= SETTLED.toNanos());
+    }
+
+    /** A new host has no traffic to lose. If it waited, its first packets would take the wrong network. */
+    public boolean movesAtOnce() {
+        return newHost && !confirmed;
     }
 }

@@ -17,10 +17,27 @@ class NodeIpWatchTest {
 
     private Optional<Ipv4> found = Optional.of(OTHER);
     private int checks;
-    private final NodeIpWatch watch = new NodeIpWatch((dump, heard) -> found, () -> checks++);
+    private final NodeIpWatch watch = new NodeIpWatch((dump, heard) -> found, false, () -> checks++);
 
     private Optional<Ipv4> checkAfter(Duration time) {
         return watch.check(ANY, true, time.toNanos());
+    }
+
+    @Test
+    void answerThroughALateRouteDoesNotConfirmTheOldAddress() {
+        NodeIpWatch member = new NodeIpWatch((dump, heard) -> found.filter(any -> !heard), false, () -> {});
+        assertThat(member.check(ANY, true, 0)).isEmpty();
+        assertThat(member.check(ANY, true, NodeIpWatch.SETTLED.toNanos())).contains(OTHER);
+    }
+
+    @Test
+    void newHostMovesAtOnceUntilItHasJoined() {
+        NodeIpWatch fresh = new NodeIpWatch((dump, heard) -> found, true, () -> {});
+        assertThat(fresh.check(ANY, true, 0)).contains(OTHER);
+        found = Optional.empty();
+        assertThat(fresh.check(ANY, true, 1)).isEmpty();
+        found = Optional.of(OTHER);
+        assertThat(fresh.check(ANY, true, 2)).isEmpty();
     }
 
     @Test
