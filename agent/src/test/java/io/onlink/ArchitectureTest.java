@@ -333,8 +333,7 @@ class ArchitectureTest {
                         "KeyCommands",
                         "NamespaceLock",
                         "PingCommands",
-                        "Preparation",
-                        "SettingsLock",
+                        "Preparation", "RunControl", "SettingsLock",
                         "Throttle");
     }
 

@@ -1,5 +1,7 @@
 package io.onlink.daemon;
 
+import java.time.Duration;
+import io.onlink.core.loop.Agent;
 import io.onlink.core.state.FactsFile;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Version;
@@ -28,6 +30,12 @@ import org.slf4j.LoggerFactory;
 public final class RunControl implements ControlApi.Agent {
     /** How long SIGTERM waits for the agent to end. */
     private static final int STOP_SECONDS = 10;
+
+    /** The service manager creates this entry of the run directory before it stops the agent, if the whole host shuts down. */
+    private static final String SHUTDOWN = "shutdown";
+
+    /** Gossip repeats the last advertisement in five rounds within this time. */
+    private static final Duration LAST_ROUNDS = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(RunControl.class);
 
@@ -133,7 +141,7 @@ public final class RunControl implements ControlApi.Agent {
     }
 
     /** Ends without removing routes, so that traffic goes on. Returns the exit status. */
-    int stopped(Daemon.Joined mesh, NodeStateFile state) {
+    int stopped(Daemon.Joined mesh, NodeStateFile state) throws InterruptedException {
         End reason = reason();
         if (reason == End.RENUMBER) {
             state.surrender();
@@ -146,6 +154,8 @@ public final class RunControl implements ControlApi.Agent {
         }
         if (given.onStop() == Config.OnStop.LEAVE && !reason.startsAgain()) {
             mesh.membership().leave();
+        } else if (given.runDir().resolve(SHUTDOWN).toFile().delete()) {
+            handOver(mesh.agent());
         }
         LOG.info(
                 reason.startsAgain()
@@ -153,6 +163,15 @@ public final class RunControl implements ControlApi.Agent {
                         : "stopped; routes stay. To remove them: onlink cleanup");
         refuseLeave();
         return reason == End.NEW_NODE_IP ? ExitException.UNAVAILABLE : 0;
+    }
+
+    /** The kernel answers until the power is off, so peers would keep this host as the gateway after its services have ended. */
+    private static void handOver(Agent agent) throws InterruptedException {
+        List<Prefix> lans = agent.handOverLans();
+        if (!lans.isEmpty()) {
+            LOG.info("this host shuts down, and leaves {} to the other gateways", Prefix.joined(lans));
+            Thread.sleep(LAST_ROUNDS.toMillis());
+        }
     }
 
     /** Answers {@code onlink leave}, also if it comes later, when the agent stops for another reason. */

@@ -1,5 +1,7 @@
 package io.onlink.core.loop;
 
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.claim.Lan;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.swim.Lag;
@@ -186,6 +188,22 @@ public final class Agent {
             resumed(due);
             handle(batch);
         }
+    }
+
+    /** Stops offering the LANs that another host offers too, and returns them. Call it after {@link #run}. */
+    public List<Prefix> handOverLans() {
+        Set<NodeName> unfit = new HashSet<>(members.yielding());
+        unfit.add(settings.name());
+        Attachment now = claim.now().attachment();
+        List<Prefix> moved = view.lans().stream()
+                .filter(lan -> lan.use() != Lan.Use.INVALID && !unfit.containsAll(lan.gateways()))
+                .map(Lan::prefix)
+                .filter(now.lans()::contains)
+                .toList();
+        if (claim.attach(now.without(moved))) {
+            context.membership.advertise(claim.now());
+        }
+        return moved;
     }
 
     /** Kernel notifications may be delayed on purpose, so their waiting time does not count. */

@@ -31,6 +31,11 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
         lans = lans.stream().sorted().distinct().toList();
     }
 
+    /** The same without these LANs. */
+    public Attachment without(List<Prefix> withdrawn) {
+        return new Attachment(lans.stream().filter(lan -> !withdrawn.contains(lan)).toList(), mtu, httpPort, cluster, site);
+    }
+
     /** Of a host without NAT. */
     public Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster) {
         this(lans, mtu, httpPort, cluster, Site.NONE);
