@@ -112,7 +112,7 @@ public final class DoctorChecks {
         dump.devices().stream().findFirst().ifPresent(link -> checkManagers(link.name(), Device.PREFIX + "*"));
         if (nodeIp.isEmpty()) {
             problems.add(
-                    Code.NODE_IP.error("this host has no route to other hosts").advise("connect it, or set --node-ip"));
+                    Code.NODE_IP.error("this host has no IPv4 route to other hosts").advise("Onlink needs IPv4 between hosts, also for IPv6 subnets. Give this host an IPv4 address and route, or set --node-ip"));
         } else {
             try {
                 checkSettings(nodeIp.get());

@@ -52,7 +52,7 @@ public final class HostPreflight implements Preflight {
             throw why;
         }
         return List.of(
-                Code.UNJUDGED.note("this host was not checked, because that needs CAP_NET_ADMIN; run 'onlink doctor'"));
+                Code.UNJUDGED.note("this host, because the checks need CAP_NET_ADMIN; run 'onlink doctor'"));
     }
 
     private static boolean isGuarded(Config config) {

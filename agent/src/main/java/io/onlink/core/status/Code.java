@@ -11,7 +11,7 @@ public enum Code {
     LOOP_HANGS(Doctor.FAILS, "loop", "a thread of the agent hangs"),
     REMOVED(Doctor.FAILS, "", "this host was removed from the mesh"),
     MODULE(Doctor.FAILS, "", "the kernel cannot load a module that the settings need"),
-    NODE_IP(Doctor.FAILS, "", "this host has no route to other hosts"),
+    NODE_IP(Doctor.FAILS, "", "this host has no IPv4 route to other hosts"),
     SETTINGS(
             Doctor.FAILS,
             "",

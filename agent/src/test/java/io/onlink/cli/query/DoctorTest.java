@@ -155,7 +155,7 @@ class DoctorTest {
             ip address add 10.42.1.1/24 dev tunl1 | --bridge=mybr0 | workload: tunl1 has the network 10.42.1.0/24 too
             ip link show               | --bridge=far         | settings: bridge: far is of kind veth, not a bridge
             ip link show               | --node-ip=172.16.1.1 | settings: node-ip: 172.16.1.1 is not an address of this host
-            ip address flush dev far   | --mtu=1400           | node-ip: this host has no route to other hosts
+            ip address flush dev far   | --mtu=1400           | node-ip: this host has no IPv4 route to other hosts
             iptables -P FORWARD DROP   | --mtu=1400           | firewall_forward: the policy of the firewall chain ip filter FORWARD
             iptables -A INPUT -p 4 -j DROP | --mtu=1400       | firewall_input: a rule of the firewall chain ip filter INPUT
             iptables -A OUTPUT -p udp --dport 5114 -j DROP | --mtu=1400 | firewall_input: a rule of the firewall chain ip filter OUTPUT
