@@ -58,7 +58,8 @@ public final class LoopStatus implements Subsystem {
     @Override
     public void describe(NodeStatus.Builder to) {
         Status now = status;
-        to.readyIf(now.ready());
+        boolean lostHere = now.view().rejections().stream().anyMatch(this::isOwn);
+        to.readyIf(now.ready() && !lostHere);
         to.view(now.view(), now.viewComplete(), now.silent());
         to.fact("tunnel", now.tunnelUp() ? "up" : "down");
         to.fact(
@@ -79,7 +80,8 @@ public final class LoopStatus implements Subsystem {
         boolean nameLost = now.problems().stream().anyMatch(problem -> problem.code() == Code.NAME_IN_USE);
         now.view().rejections().stream()
                 .filter(claim -> !nameLost || claim.reason() != Rejection.Reason.OWN_NAME)
-                .forEach(claim -> to.problem(isOfOtherFamily(claim, to.self()) ? otherFamily(claim) : refused(claim)));
+                .forEach(claim ->
+                        to.problem(isOfOtherFamily(claim, to.self()) ? otherFamily(claim) : refused(claim, lostHere)));
         for (Peer peer : now.view().peers()) {
             Optional.ofNullable(now.silent().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
         }
@@ -97,6 +99,15 @@ public final class LoopStatus implements Subsystem {
                                     + "; delete it, or keep the subnet out of the mesh"
                             : failure.toString()));
         }
+    }
+
+    /** Whether this host has lost against other claims. The other reasons may be about a host that only uses this host's name. */
+    private boolean isOwn(Rejection claim) {
+        return claim.member().equals(name)
+                && switch (claim.reason()) {
+                    case CONTESTED, OWN_SUBNET, UNDERLAY, NODE_IP, TOO_MANY -> true;
+                    default -> false;
+                };
     }
 
     private PeerStatus.Route route(Hop hop) {
@@ -125,7 +136,7 @@ public final class LoopStatus implements Subsystem {
                         "to use IPv6 here too, add its prefix to overlay-cidr with 'onlink set'; 'onlink members' shows the value of the other hosts");
     }
 
-    private Problem refused(Rejection claim) {
+    private Problem refused(Rejection claim, boolean lostHere) {
         if (claim.reason() == Rejection.Reason.TOO_MANY) {
             return (claim.member().equals(name) ? Code.OWN_CLAIM : Code.CLAIM)
                     .error(claim.member() + " gets no routes, because " + claim.text())
@@ -142,10 +153,18 @@ public final class LoopStatus implements Subsystem {
                 .error("the claim of " + claim.member() + " is refused: " + claim.text())
                 .about(claim.member())
                 .advise(
-                        claim.reason() == Rejection.Reason.UNDERLAY
-                                ? "renumber that network here ('ip address' shows it), or give " + claim.member()
-                                        + " another subnet"
-                                : "correct the settings of one of the hosts; 'onlink config' shows them");
+                        switch (claim.reason()) {
+                            case UNDERLAY ->
+                                "renumber that network here ('ip address' shows it), or give " + claim.member()
+                                        + " another subnet";
+                            case CONTESTED, OWN_SUBNET ->
+                                "run 'onlink renumber' on "
+                                        + (lostHere && claim.reason() == Rejection.Reason.OWN_SUBNET
+                                                ? "this host"
+                                                : claim.member())
+                                        + "; if its subnet is fixed, correct its settings";
+                            default -> "correct the settings of one of the hosts; 'onlink config' shows them";
+                        });
     }
 
     private static Problem silent(Peer peer, Silence state) {
