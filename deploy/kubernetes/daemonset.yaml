@@ -128,7 +128,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            requests: {cpu: 50m, memory: 96Mi}
+            requests: {cpu: 250m, memory: 96Mi}
             limits: {memory: 384Mi}
           securityContext:
             # Other users do not get added capabilities, and the directories of the node belong to root.

@@ -78,6 +78,20 @@ class BacklogTest {
     }
 
     @Test
+    void overloadedAgentOfASmallMeshReportsANewHostAtOnce() throws Exception {
+        ManualIo io = new ManualIo();
+        try (GossipDriver a =
+                new GossipDriver(Node.settings(A), io, new NoRejoinStore(), (mesh, at) -> {}, new Random(1))) {
+            a.start();
+            io.backlog = Duration.ofMillis(900).toNanos();
+            io.receiver.message(new Contact(B.gossipIp(), B.gossipPort(), B.boot()), new Message.News(List.of()));
+            hear(io, State.ALIVE);
+            assertThat(a.overloadDelay()).isPositive();
+            assertThat(a.alive()).extracting(Advertisement::name).contains(B.name());
+        }
+    }
+
+    @Test
     void overloadedAgentKeepsALiveHost() throws Exception {
         assertThat(reportedAfter(State.ALIVE)).contains("b");
     }
