@@ -89,6 +89,9 @@ public final class SubnetChoice {
 
     private long since;
 
+    /** When this node last heard of a further host. */
+    private long grownAt;
+
     /** The longest time given to {@link #waitLonger}, and when gossip was last slow. */
     private long extra;
 
@@ -155,9 +158,12 @@ public final class SubnetChoice {
         if (needsNoTimer()) {
             return 0;
         }
-        return since
+        // With all acknowledgements, only hosts that are still unknown can object. Their time began when the last host
+        // appeared.
+        long start = !alone && allAcknowledged() && grownAt - since < 0 ? grownAt : since;
+        return start
                 + (alone ? SETTLE_ALONE : SETTLE.plusSeconds(possibleRivals())).toNanos()
-                + Math.max(0, Math.min(extra, slowAt - since))
+                + Math.max(0, Math.min(extra, slowAt - start))
                 - now;
     }
 
@@ -181,8 +187,11 @@ public final class SubnetChoice {
 
     /** One member must have a subnet. Hosts that all choose have just started, and the rest of their mesh may not have found them yet. */
     private boolean allAgree() {
-        return members.stream().anyMatch(member -> !member.subnets().isEmpty())
-                && members.stream().allMatch(member -> acknowledged.contains(member.boot()));
+        return members.stream().anyMatch(member -> !member.subnets().isEmpty()) && allAcknowledged();
+    }
+
+    private boolean allAcknowledged() {
+        return members.stream().allMatch(member -> acknowledged.contains(member.boot()));
     }
 
     /** The run with this boot id has no objection to the subnet. */
@@ -240,7 +249,9 @@ public final class SubnetChoice {
             complete = mesh.complete();
             since = now;
         }
+        int known = members.size();
         members = DuplicateNames.resolve(others).keepers().values();
+        grownAt = members.size() > known ? now : grownAt;
         Set<Prefix> used = used(others, usedHere);
         List<Prefix> rivals = wantedBy(others);
         List<Prefix> stronger = wantedBy(

@@ -79,6 +79,15 @@ class SubnetChoiceTest {
     }
 
     @Test
+    void hostsThatStartTogetherWaitFromTheLastArrival() {
+        update(new MembershipSnapshot(List.of(Z), Set.of(), List.of(), false), 1);
+        hear(4, Z);
+        assertThat(settlesIn(4)).isEqualTo(6);
+        choice.acknowledged(Z.boot(), FIRST);
+        assertThat(settlesIn(4)).isEqualTo(2);
+    }
+
+    @Test
     void reservedSubnetIsLeftWhileAnotherIsFree() {
         assertThat(hear(1, reserves())).isEqualTo(FIRST.toString());
         assertThat(hear(2, reserves(1, 2))).isEqualTo("10.42.0.0/24");
