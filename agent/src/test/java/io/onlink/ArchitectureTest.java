@@ -333,7 +333,9 @@ class ArchitectureTest {
                         "KeyCommands",
                         "NamespaceLock",
                         "PingCommands",
-                        "Preparation", "RunControl", "SettingsLock",
+                        "Preparation",
+                        "RunControl",
+                        "SettingsLock",
                         "Throttle");
     }
 

@@ -238,7 +238,12 @@ public final class Daemon {
             throw ExitException.config(
                     "grant: it names a node key, but with so many subnets this host's claim has no room for a signature; sign one with fewer prefixes, or without --node-key");
         }
-        return new Prepared(node, routing, traffic, node.gossipSettings().remembered().isEmpty() && dump.table().routes().isEmpty());
+        return new Prepared(
+                node,
+                routing,
+                traffic,
+                node.gossipSettings().remembered().isEmpty()
+                        && dump.table().routes().isEmpty());
     }
 
     /** Connects gossip and kernel notifications to the loop, and starts them and the subsystems. */
@@ -394,7 +399,8 @@ public final class Daemon {
     /** Ends the run when a detected node IP has changed. */
     private Consumer<PassReport> watchNodeIp(Startup startup, boolean newHost, GossipIo timer) {
         NodeIpWatch watch = new NodeIpWatch(
-                (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard), newHost,
+                (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard),
+                newHost,
                 () -> timer.schedule(events::kernelChanged, NodeIpWatch.SETTLED.toNanos()));
         return report -> Optional.ofNullable(report.result())
                 .flatMap(result -> watch.check(result.dump(), report.status().viewComplete(), System.nanoTime()))

@@ -23,6 +23,8 @@ import io.onlink.feature.path.Relaying;
 import io.onlink.feature.report.LanReport;
 import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.BootSettings;
+import io.onlink.host.preflight.Coexistence;
+import io.onlink.host.preflight.OldRoutes;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.linux.NamespaceLock;
@@ -32,6 +34,7 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.observe.history.History;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -54,6 +57,15 @@ public interface Platform {
     /** Keeps other agents out of this network namespace. */
     default AutoCloseable lock() throws ExitException, KernelException {
         return NamespaceLock.take();
+    }
+
+    /** Ends a first start that would cut off the IPIP peers of another program. */
+    default void checkFirstStart(Config config, Kernel kernel, LinuxKernel linux)
+            throws ExitException, KernelException {
+        Optional<String> harm = Coexistence.firstStart(config, kernel.dump(), linux);
+        if (harm.isPresent()) {
+            throw ExitException.config(harm.get());
+        }
     }
 
     /** The kernel that makes all changes. */
@@ -111,9 +123,14 @@ public interface Platform {
         }
         LinuxKernel own = LinuxKernel.open(config.tunnel());
         HostWatch watch = new HostWatch(own, links, carriers, config);
+        OldRoutes old = new OldRoutes(config, own);
         list.add(new HostChecks(
                 (result, facts) -> new HostChecks.Findings(
-                        watch.check(result.dump(), result.hops(), facts, false), watch.forwarding()),
+                        Stream.concat(
+                                        watch.check(result.dump(), result.hops(), facts, false).stream(),
+                                        old.check(result).stream())
+                                .toList(),
+                        watch.forwarding()),
                 paths::forwarding,
                 own::close,
                 history));

@@ -1,8 +1,5 @@
 package io.onlink.daemon;
 
-import java.time.Duration;
-import io.onlink.core.loop.Agent;
-import io.onlink.core.state.FactsFile;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
@@ -12,10 +9,13 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.log.Logging;
 import io.onlink.base.thread.Worker;
 import io.onlink.control.ControlApi;
+import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.EventQueue;
 import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.status.NodeStatus;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -120,7 +120,10 @@ public final class RunControl implements ControlApi.Agent {
             startup.memory().facts().keep(FactsFile.Fact.CARD, List.of());
             startup.followSeed(now, () -> end(End.RESTART));
         } else {
-            LOG.error("the node IP changed from {} to {}; stopping, so that the service manager starts the agent with the new one", nodeIp, now);
+            LOG.error(
+                    "the node IP changed from {} to {}; stopping, so that the service manager starts the agent with the new one",
+                    nodeIp,
+                    now);
             end(End.NEW_NODE_IP);
         }
     }

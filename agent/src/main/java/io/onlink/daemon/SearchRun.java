@@ -1,8 +1,8 @@
 package io.onlink.daemon;
 
-import io.onlink.base.inet.Ipv4;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.LoopWatchdog;
 import io.onlink.core.gossip.GossipDriver;

@@ -1,6 +1,5 @@
 package io.onlink.daemon;
 
-import org.slf4j.LoggerFactory;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.BadKeyFile;
@@ -62,6 +61,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the agent has read and checked before it joins the mesh.
@@ -132,6 +132,7 @@ public record Startup(
                     .add(new AutoSubnet(config, grants.verified(), state.subnets(memory.isSameMachine(nodeIp)), linux));
         }
         TunnelSettings links = host.links(nodeIp, auto == null ? config.subnets() : auto.subnets(auto.first()));
+        platform.checkFirstStart(config, kernel, linux);
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
         UnreachablePrefixes unreachable = shared.subsystems()
@@ -271,7 +272,11 @@ public record Startup(
 
     /** The route to the seed has appeared after the start, and the next run takes its source. */
     void followSeed(Ipv4 source, Runnable restart) {
-        LoggerFactory.getLogger(Startup.class).info("the route to the seed has the source {} now, not {}; starting again with that node IP", source, links.nodeIp());
+        LoggerFactory.getLogger(Startup.class)
+                .info(
+                        "the route to the seed has the source {} now, not {}; starting again with that node IP",
+                        source,
+                        links.nodeIp());
         restart.run();
     }
 

@@ -1,7 +1,5 @@
 package io.onlink.lab;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +9,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reboots, name services that do not answer, and changes of the node's address. */
 @Tag("slow")
@@ -125,8 +125,8 @@ class AddressIT extends OnHosts {
     }
 
     /** While eth0 has no address, the route to the seed uses eth1. Afterwards the seed could answer both addresses. */
-@ParameterizedTest
-@ValueSource(strings = {"10.42.1.0/24", "auto"})
+    @ParameterizedTest
+    @ValueSource(strings = {"10.42.1.0/24", "auto"})
     void newHostFollowsALateRouteToItsSeed(String subnet) throws Exception {
         net.agent(2);
         net.ip(1, "link add eth1 type veth peer name eth1-far");

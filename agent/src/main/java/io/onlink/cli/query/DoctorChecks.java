@@ -45,6 +45,7 @@ import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkCheck;
 import io.onlink.feature.workload.NetworkRules;
 import io.onlink.feature.workload.nft.NatTable;
+import io.onlink.host.preflight.Coexistence;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.preflight.NetworkCard;
 import io.onlink.host.restore.OriginalState;
@@ -103,6 +104,7 @@ public final class DoctorChecks {
                     .error("the kernel cannot load the module ipip, so the agent cannot create the tunnel")
                     .run("install the kernel's extra modules, or run", "modprobe ipip"));
         }
+        Coexistence.firstStart(config, dump, kernel).map(Code.OTHER_IPIP::error).ifPresent(problems::add);
         boolean guarded = checkGuard();
         Encryption.obstacle(config)
                 .ifPresent(why -> problems.add(
@@ -112,7 +114,10 @@ public final class DoctorChecks {
         dump.devices().stream().findFirst().ifPresent(link -> checkManagers(link.name(), Device.PREFIX + "*"));
         if (nodeIp.isEmpty()) {
             problems.add(
-                    Code.NODE_IP.error("this host has no IPv4 route to other hosts").advise("Onlink needs IPv4 between hosts, also for IPv6 subnets. Give this host an IPv4 address and route, or set --node-ip"));
+                    Code.NODE_IP
+                            .error("this host has no IPv4 route to other hosts")
+                            .advise(
+                                    "Onlink needs IPv4 between hosts, also for IPv6 subnets. Give this host an IPv4 address and route, or set --node-ip"));
         } else {
             try {
                 checkSettings(nodeIp.get());

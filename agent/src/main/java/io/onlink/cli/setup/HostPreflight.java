@@ -5,7 +5,6 @@ import io.onlink.base.error.ExitException;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.guard.GuardBackend;
 import io.onlink.host.preflight.Coexistence;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
@@ -25,8 +24,8 @@ public final class HostPreflight implements Preflight {
     public List<Problem> check(Config config, boolean starts) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             OriginalState notes = OriginalState.in(config.stateDir());
-            Optional<String> harm = Coexistence.objection(
-                    config, new RecordingKernel(kernel, kernel, notes).dump(), kernel, isGuarded(config));
+            Optional<String> harm =
+                    Coexistence.objection(config, new RecordingKernel(kernel, kernel, notes).dump(), kernel);
             if (harm.isPresent()) {
                 throw ExitException.config(harm.get());
             }
@@ -51,15 +50,6 @@ public final class HostPreflight implements Preflight {
         if (starts || why.status() != ExitException.NO_PERMISSION) {
             throw why;
         }
-        return List.of(
-                Code.UNJUDGED.note("this host, because the checks need CAP_NET_ADMIN; run 'onlink doctor'"));
-    }
-
-    private static boolean isGuarded(Config config) {
-        try {
-            return GuardBackend.isInstalled(config.tunnel());
-        } catch (KernelException e) {
-            return false;
-        }
+        return List.of(Code.UNJUDGED.note("this host, because the checks need CAP_NET_ADMIN; run 'onlink doctor'"));
     }
 }

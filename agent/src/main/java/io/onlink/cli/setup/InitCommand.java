@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** {@code onlink init}: makes this host the first one of a new mesh. */
 public final class InitCommand {
@@ -140,8 +141,9 @@ public final class InitCommand {
     }
 
     private static void checkOverlay(Config config, UsedNetworks used) throws ExitException {
+        MeshNetworks mesh = MeshNetworks.of(config);
         for (Prefix overlay : config.overlay()) {
-            Optional<Prefix> conflict = used.within(overlay);
+            Optional<Prefix> conflict = used.within(overlay, mesh.takesOver() ? mesh.all() : Set.of());
             if (conflict.isPresent()) {
                 throw ExitException.config(
                         "overlay-cidr: " + overlay + " contains " + conflict.get()

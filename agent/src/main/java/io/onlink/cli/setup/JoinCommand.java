@@ -16,15 +16,12 @@ import io.onlink.cli.call.Streams;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.gossip.MembershipException;
-import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
-import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -206,7 +203,7 @@ public final class JoinCommand {
             return;
         }
         UsedNetworks used = UsedNetworks.of(Path.of("/"));
-        Set<Prefix> own = ownNetworks(config);
+        Set<Prefix> own = MeshNetworks.of(config).all();
         for (Prefix overlay : config.overlay()) {
             if (config.seeds().stream().flatMap(seed -> seed.address().stream()).anyMatch(overlay::contains)) {
                 continue;
@@ -226,24 +223,6 @@ public final class JoinCommand {
                                 + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
             }
         }
-    }
-
-    /** This host's subnets, and what an earlier agent has left. */
-    private static Set<Prefix> ownNetworks(Config config) {
-        Set<Prefix> own = new HashSet<>(config.subnets());
-        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
-            Dump dump = kernel.dump();
-            dump.table().all().forEach(route -> own.add(route.dst()));
-            dump.links().stream()
-                    .filter(link -> link.name().equals(config.tunnel())
-                            || link.name().equals(config.bridge().orElse(""))
-                            || link.tunnel().device().isPresent())
-                    .flatMap(Link::allAddresses)
-                    .forEach(address -> own.add(address.prefix()));
-        } catch (KernelException e) {
-            // The checks of the host report that.
-        }
-        return own;
     }
 
     private Invitation readInvitation() throws ExitException {

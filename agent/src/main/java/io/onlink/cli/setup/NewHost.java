@@ -102,7 +102,9 @@ final class NewHost {
                 // The start takes care of these.
                 .filter(problem ->
                         !service || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
-                .forEach(problem -> out.println((problem.code() == Code.UNJUDGED ? "not judged: " : problem.isNote() ? "note: " : "warning: ") + problem));
+                .forEach(problem -> out.println(
+                        (problem.code() == Code.UNJUDGED ? "not judged: " : problem.isNote() ? "note: " : "warning: ")
+                                + problem));
 
         if (service) {
             Service.hideLinks(config);

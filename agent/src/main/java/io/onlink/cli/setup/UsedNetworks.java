@@ -175,9 +175,11 @@ record UsedNetworks(List<Prefix> networks, List<Prefix> routed, List<Prefix> par
         return partners.stream().filter(prefix::contains).findFirst();
     }
 
-    /** A network that lies within the prefix; empty if there is none. */
-    Optional<Prefix> within(Prefix prefix) {
-        return networks.stream().filter(prefix::contains).findFirst();
+    /** A network within the prefix that lies in none of the exceptions; empty if there is none. */
+    Optional<Prefix> within(Prefix prefix, Set<Prefix> exceptions) {
+        return networks.stream()
+                .filter(network -> prefix.contains(network) && !network.isWithin(exceptions))
+                .findFirst();
     }
 
     /** A route, an address or a name server within the prefix that lies in none of the exceptions; empty if there is none. */

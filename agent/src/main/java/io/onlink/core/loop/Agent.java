@@ -1,13 +1,13 @@
 package io.onlink.core.loop;
 
-import io.onlink.core.mesh.Attachment;
-import io.onlink.core.mesh.claim.Lan;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.swim.Lag;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.Lan;
 import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.claim.LocalConstraints;
 import io.onlink.core.mesh.claim.PeerView;

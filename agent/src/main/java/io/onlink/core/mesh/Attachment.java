@@ -33,7 +33,8 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
 
     /** The same without these LANs. */
     public Attachment without(List<Prefix> withdrawn) {
-        return new Attachment(lans.stream().filter(lan -> !withdrawn.contains(lan)).toList(), mtu, httpPort, cluster, site);
+        return new Attachment(
+                lans.stream().filter(lan -> !withdrawn.contains(lan)).toList(), mtu, httpPort, cluster, site);
     }
 
     /** Of a host without NAT. */

@@ -42,6 +42,7 @@ public enum Code {
     MTU(Doctor.FAILS, "", "the setting `mtu` is too large for the underlay"),
     MASQUERADE(Doctor.FAILS, "", "the kernel cannot translate addresses"),
     ROUTE_CONFLICT(Doctor.FAILS, "trouble", "another program has a route to a peer's subnet"),
+    OTHER_IPIP(Doctor.FAILS, "", "another program or an earlier mesh uses IPIP on this host"),
     OWN_CLAIM(Doctor.FAILS, "", "peers refuse this host's subnet or node IP", NAME_IN_USE),
     WORKLOAD(
             Doctor.FAILS,

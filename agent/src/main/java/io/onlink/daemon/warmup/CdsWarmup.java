@@ -1,5 +1,6 @@
 package io.onlink.daemon.warmup;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
@@ -177,6 +178,9 @@ public final class CdsWarmup {
             public Kernel kernel(LinuxKernel linux, OriginalState original) {
                 return new DryRunKernel(linux, nodeIp, subnet, routed::countDown);
             }
+
+            @Override
+            public void checkFirstStart(Config config, Kernel kernel, LinuxKernel linux) {}
 
             @Override
             public Routing addSubsystems(Startup startup, Daemon.Shared shared) {

@@ -1,40 +1,82 @@
 package io.onlink.host.preflight;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.state.NodeStateFile;
+import io.onlink.core.state.StateFile;
+import io.onlink.feature.guard.GuardBackend;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Links;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
 
 /** Finds what an agent would break on a host that uses the same links or addresses for something else. Changes nothing. */
 public final class Coexistence {
     private Coexistence() {}
 
-    /**
-     * Why a first agent with these settings must not start here, and the way out; empty if it may.
-     *
-     * @param guarded whether the packet guard of an earlier agent is in place, so that a new one changes nothing for others
-     */
-    public static Optional<String> objection(Config config, Dump dump, Links links, boolean guarded)
-            throws KernelException {
-        Optional<String> user = guarded ? Optional.empty() : ipipUser(dump, config.tunnel(), links);
-        if (user.isPresent() && config.encrypt() == Config.Encrypt.REQUIRE) {
-            return user.map(
-                    text -> text
-                            + ", and encrypt: require would drop its packets; remove that, or give --encrypt prefer --guard off");
-        }
-        if (user.isPresent() && config.guard() != Config.PacketGuard.OFF) {
-            return user.map(
-                    text -> text
-                            + ", and the packet guard would drop its packets; remove that, or give --guard off --tunnel mesh0 and filter IP protocol 4 with your own firewall");
-        }
-        return takenAddress(config, dump).or(() -> missingLan(config, dump));
+    /** Why {@code init}, {@code join} and {@code set} refuse these settings, and the way out; empty if they do not. */
+    public static Optional<String> objection(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
+        Optional<String> harm = isFirstStart(config, dump)
+                ? firstStart(config, dump, kernel)
+                : cutOff(config, dump, kernel)
+                        .map(text -> text + ". 'onlink set' and 'onlink unset' go on with --force");
+        return harm.or(() -> takenAddress(config, dump)).or(() -> missingLan(config, dump));
     }
 
-    /** Something of another program that receives IPIP packets, such as Calico or a real server of IPVS; empty if there is nothing. */
-    static Optional<String> ipipUser(Dump dump, String tunnel, Links links) throws KernelException {
+    /**
+     * Why the first agent on this host must not start, and the way out. Empty if an agent has run here, or if the settings ask for the guard.
+     * Also empty in Kubernetes, where the links of the former network plugin stay until the node boots.
+     */
+    public static Optional<String> firstStart(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
+        boolean wanted = config.isSet(Setting.GUARD) && config.guard() != Config.PacketGuard.OFF;
+        return wanted || config.kubernetes() || !isFirstStart(config, dump)
+                ? Optional.empty()
+                : cutOff(config, dump, kernel).map(text -> text + ". To start anyway, give --guard auto");
+    }
+
+    private static boolean isFirstStart(Config config, Dump dump) {
+        return !Files.exists(StateFile.GENERATION.in(config.stateDir()))
+                && dump.table().routes().isEmpty();
+    }
+
+    private static Optional<String> cutOff(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
+        boolean required = config.encrypt() == Config.Encrypt.REQUIRE;
+        Optional<String> user = required || config.guard() != Config.PacketGuard.OFF
+                ? ipipUser(config, dump, kernel)
+                : Optional.empty();
+        if (user.isEmpty() || isGuarded(config)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                user.get()
+                        + (required
+                                ? ", and encrypt: require would drop its packets; remove that, or give --encrypt prefer --guard off"
+                                : ", and the packet guard would drop its packets; remove that, or give --guard off --tunnel mesh0 and filter IP protocol 4 with your own firewall")
+                        + ". To take over a running IPIP mesh, keep its tunnel, and give --guard off with its --overlay-cidr and this host's --subnet; see docs/takeover.md");
+    }
+
+    /** If the guard of an earlier agent is in place, a new one changes nothing for others. */
+    private static boolean isGuarded(Config config) {
+        try {
+            return GuardBackend.isInstalled(config.tunnel());
+        } catch (KernelException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Something of another program that receives IPIP packets, such as Calico or a real server of IPVS; empty if there is nothing.
+     * An address in this host's own subnet is no such thing, whoever has added it.
+     */
+    static Optional<String> ipipUser(Config config, Dump dump, Links links) throws KernelException {
+        String tunnel = config.tunnel();
+        List<Prefix> own =
+                config.autoSubnet().isPresent() ? NodeStateFile.subnetsIn(config.stateDir()) : config.subnets();
         for (Link link : dump.links()) {
             if (!link.takesIpip() || link.tunnel().device().isPresent()) {
                 continue;
@@ -43,7 +85,10 @@ public final class Coexistence {
                 return Optional.of(link.name() + " is an ipip link too");
             }
             Optional<String> use = links.foreignUse(tunnel, link.ownIps())
-                    .or(() -> link.foreignAddresses().stream().findFirst().map(address -> "address " + address));
+                    .or(() -> link.foreignAddresses().stream()
+                            .filter(address -> own.stream().noneMatch(subnet -> subnet.contains(address.ip())))
+                            .findFirst()
+                            .map(address -> "address " + address));
             if (use.isPresent()) {
                 return Optional.of("another program uses " + tunnel + ": it has the " + use.get());
             }

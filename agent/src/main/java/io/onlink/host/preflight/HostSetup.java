@@ -326,7 +326,7 @@ public final class HostSetup {
                             link.name(),
                             link.kind()));
             if (config.guard() != Config.PacketGuard.OFF) {
-                Coexistence.ipipUser(result.dump(), links.tunnel(), linux)
+                Coexistence.ipipUser(config, result.dump(), linux)
                         .ifPresent(user -> LOG.warn(
                                 "{}. The packet guard drops its packets unless they come from a peer of this mesh. To use it, run 'onlink set guard=off' and filter IPIP with your own firewall",
                                 user));

@@ -31,7 +31,7 @@ public final class NodeIpWatch {
 
     /** Calls {@code checkLater} to ask for another check after {@link #SETTLED}. A {@code newHost} has had no peer yet. */
     public NodeIpWatch(Finder finder, boolean newHost, Runnable checkLater) {
-this.newHost = newHost;
+        this.newHost = newHost;
         this.finder = finder;
         this.checkLater = checkLater;
     }

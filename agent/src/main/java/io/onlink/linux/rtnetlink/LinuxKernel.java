@@ -165,6 +165,24 @@ public final class LinuxKernel implements Kernel, Links {
                 .toList();
     }
 
+    /** Other programs' IPv4 routes in the main table that lead through the tunnel to a host, and lie within these prefixes. */
+    public List<RouteMessage> foreignTunnelRoutes(List<Prefix> within) throws KernelException {
+        OptionalInt oif = links.index(tunnel);
+        if (oif.isEmpty()) {
+            return List.of();
+        }
+        RouteMessage.requestDumpOfAll(connection.request(), oif.getAsInt());
+        NetlinkConnection.Answer<RouteMessage> routes = connection.dump(Uapi.RTM_NEWROUTE, message -> {
+            RouteMessage route = RouteMessage.decode(message);
+            boolean old = OwnershipMark.isForeign(route)
+                    && route.table() == Uapi.RT_TABLE_MAIN
+                    && route.oif() == oif.getAsInt()
+                    && route.gateway() != null;
+            return old && within.stream().anyMatch(prefix -> prefix.contains(route.dst())) ? route : null;
+        });
+        return routes.orThrow("list the routes", Errno.ENOENT);
+    }
+
     @Override
     public OptionalInt index(String link) throws KernelException {
         return links.index(link);

@@ -104,11 +104,33 @@ final class RouteChanges {
             return;
         }
         Map<Integer, NetlinkError> errors = connection.execute(message -> null);
+        int known = failures.size();
         List<Change.ReplaceRoute> replaced = errors.isEmpty() && !replacing ? List.of() : evaluate(errors);
+        List<Failure> conflicts = List.copyOf(failures.subList(known, failures.size()));
         pending.clear();
         replacing = false;
         writer = null;
         deleteReplaced(replaced);
+        for (Failure failure : conflicts) {
+            if (failure.foreign() && failure.change() instanceof Change.AddRoute add && appendToEqual(add.route())) {
+                failures.remove(failure);
+            }
+        }
+    }
+
+    /**
+     * A foreign route that leads through the tunnel to the same host is no conflict: it is from the mesh that Onlink replaces. Our route
+     * goes behind it, so that its deletion loses no packet. Returns whether our route exists now.
+     */
+    private boolean appendToEqual(Route route) throws KernelException {
+        if (!route.via().isTunnel()
+                || KernelDump.lookUp(connection, route.dst().base()).values().stream()
+                        .noneMatch(
+                                found -> found.oif() == oif && route.gateway().equals(found.gateway()))) {
+            return false;
+        }
+        writeRoute(connection.request(), APPEND, route);
+        return connection.execute(message -> null).isEmpty();
     }
 
     /** Records the failures of the pending changes. Returns the replacements whose old route must be deleted. */
