@@ -183,8 +183,16 @@ public final class Prefix implements Comparable<Prefix> {
         return base + "/" + length;
     }
 
-    /** Whether one of these prefixes contains this one. The time does not depend on their number. */
+    /** Whether one of these prefixes contains this one. It takes at most one step for each bit of this prefix. */
     public boolean isWithin(Set<Prefix> others) {
+        if (others.size() <= length) {
+            for (Prefix other : others) {
+                if (other.contains(this)) {
+                    return true;
+                }
+            }
+            return false;
+        }
         return IntStream.rangeClosed(0, length).anyMatch(shorter -> others.contains(of(base, shorter)));
     }
 }

@@ -544,7 +544,10 @@ public final class Agent {
                 .map(peer -> members.peer(peer.name()))
                 .filter(member -> member != null && context.keyProofs.mayStore(member))
                 .toList();
-        if (!peers.equals(storedPeers) && (!peers.isEmpty() || members.left() > 0 || keyDeleted)) {
+        if (peers.equals(storedPeers)) {
+            // Equal claims may be other objects, and the next comparison is faster with the present ones.
+            storedPeers = peers;
+        } else if (!peers.isEmpty() || members.left() > 0 || keyDeleted) {
             storedPeers = peers;
             context.peerStore.accept(peers);
         }

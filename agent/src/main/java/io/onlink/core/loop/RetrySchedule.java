@@ -38,9 +38,10 @@ final class RetrySchedule {
     /** Sets the goal of the next pass. A new goal starts the retries again. */
     void wants(Object goal) {
         if (!goal.equals(wanted)) {
-            wanted = goal;
             failures = 0;
         }
+        // Also if it is equal: the next goal shares its parts with this one, which makes the comparison fast.
+        wanted = goal;
     }
 
     /** The kernel could not be read or written at all. */

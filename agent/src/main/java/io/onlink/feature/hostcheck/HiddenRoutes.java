@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the routes of other programs from which the mesh takes packets away. {@link Shadows} finds the opposite. One thread at a time. */
@@ -36,7 +37,7 @@ final class HiddenRoutes {
 
     private final LinuxKernel kernel;
     private final List<String> ownLinks;
-    private final List<Prefix> overlay;
+    private final Set<Prefix> overlay;
     private final List<Prefix> accepted;
 
     /** A route around one of these leads to many networks, and the mesh was placed beside those. */
@@ -49,17 +50,18 @@ final class HiddenRoutes {
         this.kernel = kernel;
         this.ownLinks = Stream.concat(Stream.of(config.tunnel()), config.bridge().stream())
                 .toList();
-        this.overlay = config.overlay();
+        this.overlay = Set.copyOf(config.overlay());
         // The default covers all private ranges, so it does not say where the mesh is.
-        this.wholeMesh = config.isSet(Setting.OVERLAY_CIDR) ? overlay : subnets;
+        this.wholeMesh = config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : subnets;
         this.accepted =
                 Stream.concat(overlay.stream(), config.acceptLans().stream()).toList();
     }
 
     /** One problem for each route, which names the first destination that hides a part of it. */
     List<Problem> find(Dump dump, List<Hop> hops) throws KernelException {
-        Set<Prefix> lostLans = new TreeSet<>(dump.table().unreachable());
-        lostLans.removeIf(dst -> isSubnet(dst) || accepted.stream().noneMatch(prefix -> prefix.contains(dst)));
+        Set<Prefix> lostLans = dump.table().unreachable().stream()
+                .filter(dst -> !isSubnet(dst) && accepted.stream().anyMatch(prefix -> prefix.contains(dst)))
+                .collect(Collectors.toCollection(TreeSet::new));
         if (hops.isEmpty() && lostLans.isEmpty()) {
             return List.of();
         }
@@ -96,7 +98,7 @@ final class HiddenRoutes {
     }
 
     private boolean isSubnet(Prefix dst) {
-        return overlay.stream().anyMatch(prefix -> prefix.contains(dst));
+        return dst.isWithin(overlay);
     }
 
     private static boolean losesToTheMesh(ForeignRoute route) {

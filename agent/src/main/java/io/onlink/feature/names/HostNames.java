@@ -8,6 +8,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.thread.Job;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Status;
+import io.onlink.core.loop.Trigger;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.status.Code;
@@ -75,8 +76,12 @@ public final class HostNames implements Subsystem {
 
     @Override
     public void afterPass(PassReport report) {
+        boolean onlyRepair =
+                report.trigger() == Trigger.NETLINK && !report.repairs().isEmpty();
         status = report.status();
-        job.runWithin(Duration.ofMillis(500));
+        if (!onlyRepair) {
+            job.runWithin(Duration.ofMillis(500));
+        }
     }
 
     /** The files that an agent writes into this run directory. */

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The subnets of all peers that this host has had routes to, also of those that are lost or have left. Not thread-safe. */
 public final class KnownSubnets {
@@ -37,6 +38,9 @@ public final class KnownSubnets {
 
     private Set<Prefix> routed = new LinkedHashSet<>();
 
+    /** The view from which {@link #routed} was made. Most passes have the same view. */
+    private @Nullable PeerView last;
+
     /** Starts with the subnets that earlier runs knew, the oldest first. */
     public KnownSubnets(Collection<Prefix> earlier) {
         lost = new LinkedHashSet<>(earlier);
@@ -52,6 +56,25 @@ public final class KnownSubnets {
      * @return the subnets of lost peers, the oldest first, and then those of the present ones
      */
     public List<Prefix> update(PeerView view, Set<Prefix> networks, NavigableSet<Ip> underlay) {
+        if (!view.equals(last)) {
+            follow(view);
+        }
+        if (!nodesInLans.isEmpty()) {
+            List<Prefix> parts = lost.stream()
+                    .flatMap(subnet -> subnet.without(nodesInLans).stream())
+                    .toList();
+            lost.clear();
+            lost.addAll(parts);
+        }
+        lost.removeIf(subnet -> subnet.isWithin(routed)
+                || subnet.isWithin(networks)
+                || !underlay.subSet(subnet.base(), true, subnet.last(), true).isEmpty());
+        lost.stream().limit(Math.max(0, lost.size() - maxLost)).toList().forEach(lost::remove);
+        return Stream.concat(lost.stream(), routed.stream()).toList();
+    }
+
+    private void follow(PeerView view) {
+        last = view;
         Set<NodeName> present = new HashSet<>();
         lost.addAll(routed);
         routed = new LinkedHashSet<>();
@@ -66,22 +89,10 @@ public final class KnownSubnets {
                 nodesInLans.add(peer.nodeIp());
             }
         }
-        if (!nodesInLans.isEmpty()) {
-            List<Prefix> parts = lost.stream()
-                    .flatMap(subnet -> subnet.without(nodesInLans).stream())
-                    .toList();
-            lost.clear();
-            lost.addAll(parts);
-        }
         Set<Prefix> refused = new HashSet<>();
         view.rejections().forEach(rejection -> refused.addAll(rejection.subnets()));
-        lost.removeIf(subnet -> (present.contains(owners.get(subnet)) && !refused.contains(subnet))
-                || subnet.isWithin(routed)
-                || subnet.isWithin(networks)
-                || !underlay.subSet(subnet.base(), true, subnet.last(), true).isEmpty());
-        lost.stream().limit(Math.max(0, lost.size() - maxLost)).toList().forEach(lost::remove);
+        lost.removeIf(subnet -> present.contains(owners.get(subnet)) && !refused.contains(subnet));
         owners.keySet().removeIf(subnet -> !routed.contains(subnet) && !lost.contains(subnet));
-        return Stream.concat(lost.stream(), routed.stream()).toList();
     }
 
     /** Sets the owner of a subnet of an earlier run. */
@@ -96,6 +107,7 @@ public final class KnownSubnets {
 
     /** Forgets some subnets. The test also gets the last owner, which is unknown for a LAN and for some subnets of earlier runs. */
     void forget(BiPredicate<Prefix, Optional<NodeName>> which) {
+        last = null;
         for (Set<Prefix> subnets : List.of(lost, routed)) {
             subnets.removeIf(subnet -> which.test(subnet, Optional.ofNullable(owners.get(subnet))));
         }

@@ -10,7 +10,6 @@ import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Links;
 import io.onlink.linux.model.Neighbours;
-import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkCounts;
@@ -153,12 +152,13 @@ public final class LinuxKernel implements Kernel, Links {
         NetlinkConnection.Answer<RouteMessage> routes = connection.dump(
                 Uapi.RTM_NEWROUTE,
                 message -> RouteMessage.isMain(message)
+                                && !OwnershipMark.isManaged(message)
                                 && RouteMessage.destination(message).length() > 0
                                 && wanted.test(RouteMessage.destination(message))
                         ? RouteMessage.decode(message)
                         : null);
         return routes.orThrow("list the routes").stream()
-                .filter(route -> route.protocol() != Route.PROTOCOL && !excluded.contains(route.oif()))
+                .filter(route -> !excluded.contains(route.oif()))
                 // A route of this type around the overlay keeps its packets off the default route.
                 .filter(route -> route.type() != Uapi.RTN_UNREACHABLE)
                 .map(route -> new ForeignRoute(route.dst(), route.metric(), route.type() == Uapi.RTN_UNICAST))

@@ -23,6 +23,7 @@ final class HeardRuns {
     private List<Advertisement> heard = List.of();
 
     private List<Advertisement> previous = List.of();
+    private List<Advertisement> searches = List.of();
     private final List<Advertisement> others = new ArrayList<>();
 
     /** The runs that a leave has ended, although gossip still holds them alive. The name counts too, because a member can copy a boot id. */
@@ -42,6 +43,9 @@ final class HeardRuns {
         heard = new ArrayList<>();
         others.clear();
         alive.forEach(run -> (credible.test(run) ? heard : others).add(run));
+        searches = heard.stream()
+                .filter(run -> run.reservations().wanted().isPresent())
+                .toList();
         DuplicateNames names = DuplicateNames.resolve(heard);
         others.addAll(names.others());
         return names.keepers();
@@ -84,16 +88,20 @@ final class HeardRuns {
         return Optional.of(unrankedRestart ? run.ranked(run.generation(), before.seniority()) : run);
     }
 
+    /** Whether any run chooses its subnet. */
+    boolean hasChooser() {
+        return !searches.isEmpty();
+    }
+
     /** A node that has just started hears of a search and of the run after it at the same time. */
     void noteEndedSearches(Function<NodeName, Optional<Advertisement>> claims) {
-        heard.stream()
-                .filter(run -> run.reservations().wanted().isPresent())
+        searches.stream()
                 .collect(Collectors.groupingBy(Advertisement::name))
-                .forEach((name, searches) -> claims.apply(name)
+                .forEach((name, ofName) -> claims.apply(name)
                         .filter(claim -> !claim.subnets().isEmpty())
                         .ifPresent(claim -> endedSearches.put(
                                 name,
-                                searches.stream()
+                                ofName.stream()
                                         .filter(run -> run.nodeIp().equals(claim.nodeIp()))
                                         .toList())));
     }

@@ -391,10 +391,14 @@ public final class MemberTable {
     /** See {@link HeldSubnets#toTell}. {@code routed} are the peers that have routes here; {@code promised} is {@code SubnetAcks.promised}. */
     public List<Held> held(List<Peer> routed, List<Peer> promised, List<Held> told) {
         Set<NodeName> unheard = silent().keySet();
-        return subnets.toTell(
-                () -> routed().filter(peer -> peer.state == PeerState.ALIVE).map(peer -> peer.claim),
-                () -> Stream.concat(routed.stream().filter(peer -> unheard.contains(peer.name())), promised.stream()),
-                told);
+        return !runs.hasChooser()
+                ? List.of()
+                : subnets.toTell(
+                        () -> routed().filter(peer -> peer.state == PeerState.ALIVE)
+                                .map(peer -> peer.claim),
+                        () -> Stream.concat(
+                                routed.stream().filter(peer -> unheard.contains(peer.name())), promised.stream()),
+                        told);
     }
 
     /** See {@link HeldSubnets#objectsTo}. */
