@@ -108,6 +108,16 @@ final class FakeTables {
         return route.nhid() == 0 || hops.containsKey(route.nhid());
     }
 
+    /** Whether the first route to the destination has this gateway and device. */
+    boolean leadsTo(Prefix dst, Ipv4 gateway, String device) {
+        return routes.stream()
+                .filter(route -> route.dst().equals(dst))
+                .limit(1)
+                .map(route -> hops.getOrDefault(route.nhid(), new Hop(0, "", route.gateway(), route.device())))
+                .map(hop -> hops.getOrDefault(hop.member(), hop))
+                .anyMatch(hop -> hop.gateway().equals(gateway) && hop.device().equals(device));
+    }
+
     /** Deletes the first match. */
     String delete(Predicate<Fib> match) {
         return routes.stream().filter(match).findFirst().map(routes::remove).orElse(false) ? "" : "ESRCH";
