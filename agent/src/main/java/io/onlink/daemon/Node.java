@@ -86,6 +86,7 @@ public final class Node {
         features.addAll(carriers.features());
         if (subnets.isEmpty()) {
             features.add(Feature.AWAITS_ACKNOWLEDGEMENTS);
+            features.add(Feature.KNOWS_RESERVATIONS);
         }
         Advertisement first = new Advertisement(
                         settings.name(),

@@ -56,7 +56,9 @@ public enum Feature {
     /** It answers hosts behind shared NAT at the source of their packets, and passes on frame types 17 and 18 for them. */
     KNOWS_SHARED_NAT(22),
     /** A name server at its IPv4 tunnel address answers for its workloads. */
-    DNS(23);
+    DNS(23),
+    /** It chooses its subnet, and takes the oldest reserved subnet if no other one is free. */
+    KNOWS_RESERVATIONS(24);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

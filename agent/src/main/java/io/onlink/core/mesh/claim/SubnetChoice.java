@@ -26,7 +26,7 @@ import java.util.Set;
  * begin at the same time can want the same subnet: the one with the lower name keeps it, and the other one chooses again.
  *
  * <p>The node avoids the subnets that are reserved for other hosts. If no other subnet is free, it takes the one with the oldest
- * reservation. Its own former subnet counts as free, because a member that was off may have an outdated reservation.
+ * reservation. The subnet in its own state file counts as free, because a member that was off may have an outdated reservation.
  *
  * <p>Times are arguments, in nanoseconds of a monotonic clock.
  */
@@ -57,6 +57,9 @@ public final class SubnetChoice {
 
     /** The subnet of an earlier run. */
     private Optional<Prefix> former;
+
+    /** The same if this host has stored it. What members remember may be about an earlier host with this name. */
+    private final Optional<Prefix> stored;
 
     /** Subnets of silent nodes that others still route. They name each one only as long as this node wants it. */
     private final Set<Prefix> held = new HashSet<>();
@@ -103,6 +106,7 @@ public final class SubnetChoice {
         this.pool = options.pool();
         this.name = options.self().name();
         this.former = former.filter(pool::allows);
+        this.stored = this.former;
         this.since = now;
     }
 
@@ -259,7 +263,7 @@ public final class SubnetChoice {
         boolean keep = wanted.filter(subnet -> pool.isFree(subnet, used) && pool.isFree(subnet, stronger))
                 .isPresent();
         used.addAll(rivals);
-        Optional<Prefix> best = former.filter(subnet -> pool.isFree(subnet, used));
+        Optional<Prefix> best = former.filter(subnet -> pool.isFree(subnet, used) && !isReserved(former));
         if (best.isEmpty() && mesh.complete()) {
             best = find(used);
         }
@@ -276,7 +280,7 @@ public final class SubnetChoice {
     }
 
     private boolean isReserved(Optional<Prefix> subnet) {
-        return subnet.isPresent() && !subnet.equals(former) && !pool.isFree(subnet.get(), reserved.keySet());
+        return subnet.isPresent() && !subnet.equals(stored) && !pool.isFree(subnet.get(), reserved.keySet());
     }
 
     /** Ends one reservation after another, the oldest first, until a subnet is free. */

@@ -2,6 +2,7 @@ package io.onlink.core.mesh.member;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations;
@@ -25,7 +26,7 @@ public final class HeldSubnets {
 
     private final ReservedSubnets reserved;
 
-    /** The boot ids of the choosers that have found no free subnet. Agents up to 0.5.0 take a reserved subnet only if nobody objects. */
+    /** The boot ids of the older agents that have found no free subnet. They take a reserved subnet only if nobody objects. */
     private final Map<NodeName, Long> foundNothing = new HashMap<>();
 
     public HeldSubnets(ReservedSubnets reserved) {
@@ -35,7 +36,8 @@ public final class HeldSubnets {
     /** A peer advertises no subnet now. */
     void claimsNothing(Advertisement before, Advertisement now) {
         remember(before);
-        if (before.reservations().wanted().isPresent()
+        if (!now.features().contains(Feature.KNOWS_RESERVATIONS)
+                && before.reservations().wanted().isPresent()
                 && now.reservations().wanted().isEmpty()) {
             foundNothing.put(now.name(), before.boot());
         }

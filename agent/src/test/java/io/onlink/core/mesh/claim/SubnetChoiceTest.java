@@ -103,6 +103,12 @@ class SubnetChoiceTest {
     }
 
     @Test
+    void subnetOfAnEarlierHostWithThisNameMayBeReserved() {
+        assertThat(hear(1, holds("m", "10.42.2.0/24"))).isEqualTo("10.42.2.0/24");
+        assertThat(hear(2, reserves(2))).isEqualTo(FIRST.toString());
+    }
+
+    @Test
     void outdatedReservationDoesNotRenumberAHost() {
         choice = choice(Optional.of(FIRST));
         assertThat(hear(1, reserves(1))).isEqualTo(FIRST.toString());
