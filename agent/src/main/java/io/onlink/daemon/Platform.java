@@ -123,7 +123,7 @@ public interface Platform {
         }
         LinuxKernel own = LinuxKernel.open(config.tunnel());
         HostWatch watch = new HostWatch(own, links, carriers, config);
-        OldRoutes old = new OldRoutes(config, own);
+        OldRoutes old = new OldRoutes(config, own, startup.memory().facts());
         list.add(new HostChecks(
                 (result, facts) -> new HostChecks.Findings(
                         Stream.concat(

@@ -38,7 +38,9 @@ public final class FactsFile {
         /** The fingerprint of the mesh key that {@code onlink init} has made, until the first start. */
         NEW_KEY,
         /** Why the last run reached no member, for people. */
-        ALONE
+        ALONE,
+        /** The tunnel of an IPIP mesh that this host takes over, until the packet guard is on. */
+        TAKEOVER
     }
 
     private final StateDirectory state;

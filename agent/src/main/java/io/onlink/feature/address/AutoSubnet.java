@@ -185,6 +185,9 @@ public final class AutoSubnet implements Subsystem {
         dump.table().routes().forEach(route -> used.add(route.dst()));
         linux.foreignRoutes(own, dst -> ranges.stream().anyMatch(range -> range.contains(dst)))
                 .forEach(route -> used.add(route.dst()));
+        linux.foreignTunnelRoutes(ranges).stream()
+                .filter(route -> !ranges.contains(route.dst()))
+                .forEach(route -> used.add(route.dst()));
         return used;
     }
 }

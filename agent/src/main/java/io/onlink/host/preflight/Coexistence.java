@@ -25,6 +25,13 @@ public final class Coexistence {
                 ? firstStart(config, dump, kernel)
                 : cutOff(config, dump, kernel)
                         .map(text -> text + ". 'onlink set' and 'onlink unset' go on with --force");
+        if (harm.isEmpty()
+                && isFirstStart(config, dump)
+                && config.autoSubnet().isPresent()
+                && !kernel.foreignTunnelRoutes(config.overlay()).isEmpty()) {
+            return Optional.of(
+                    "subnet: this host is in a running IPIP mesh; give its present subnet with --subnet, so that its workloads keep their addresses");
+        }
         return harm.or(() -> takenAddress(config, dump)).or(() -> missingLan(config, dump));
     }
 
@@ -52,12 +59,15 @@ public final class Coexistence {
         if (user.isEmpty() || isGuarded(config)) {
             return Optional.empty();
         }
+        String harm = user.get() + ", and " + (required ? "encrypt: require" : "the packet guard")
+                + " would drop its packets";
+        String beside = required
+                ? "--encrypt prefer --guard off"
+                : "--guard off --tunnel mesh0 and filter IP protocol 4 with your own firewall";
         return Optional.of(
-                user.get()
-                        + (required
-                                ? ", and encrypt: require would drop its packets; remove that, or give --encrypt prefer --guard off"
-                                : ", and the packet guard would drop its packets; remove that, or give --guard off --tunnel mesh0 and filter IP protocol 4 with your own firewall")
-                        + ". To take over a running IPIP mesh, keep its tunnel, and give --guard off with its --overlay-cidr and this host's --subnet; see docs/takeover.md");
+                harm + ". To take over a running IPIP mesh, give --guard off" + (required ? " --encrypt off" : "")
+                        + ", its --overlay-cidr and this host's --subnet; see docs/takeover.md. To run beside that program, give "
+                        + beside);
     }
 
     /** If the guard of an earlier agent is in place, a new one changes nothing for others. */

@@ -2,8 +2,9 @@ package io.onlink.host.preflight;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Hop;
+import io.onlink.core.state.FactsFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.linux.model.KernelException;
@@ -23,25 +24,28 @@ import java.util.stream.Collectors;
 public final class OldRoutes {
     private final Config config;
     private final LinuxKernel kernel;
+    private final FactsFile facts;
 
-    /** Whether this run has found old routes at its first check; empty before. Other hosts do not read their routes again. */
-    private Optional<Boolean> takesOver = Optional.empty();
+    /** Reading all routes is costly. So a run repeats it only during a takeover. */
+    private boolean watching = true;
 
-    public OldRoutes(Config config, LinuxKernel kernel) {
+    public OldRoutes(Config config, LinuxKernel kernel, FactsFile facts) {
         this.config = config;
         this.kernel = kernel;
+        this.facts = facts;
     }
 
     /** What the user has to know after this pass. */
     public Optional<Problem> check(ReconcileResult pass) throws KernelException {
-        List<RouteMessage> old = takesOver.orElse(true) ? kernel.foreignTunnelRoutes(config.overlay()) : List.of();
-        takesOver = Optional.of(takesOver.orElse(!old.isEmpty()));
+        List<RouteMessage> old = watching ? kernel.foreignTunnelRoutes(config.overlay()) : List.of();
+        boolean awaitsGuard = config.guard() == Config.PacketGuard.OFF
+                && !(old.isEmpty() && facts.get(FactsFile.Fact.TAKEOVER).isEmpty());
+        facts.keep(FactsFile.Fact.TAKEOVER, awaitsGuard ? List.of(config.tunnel()) : List.of());
+        watching = awaitsGuard || !old.isEmpty();
         if (!old.isEmpty()) {
             return Optional.of(judge(old, pass));
         }
-        return takesOver.get()
-                        && config.guard() == Config.PacketGuard.OFF
-                        && Coexistence.ipipUser(config, pass.dump(), kernel).isEmpty()
+        return awaitsGuard && Coexistence.ipipUser(config, pass.dump(), kernel).isEmpty()
                 ? Optional.of(Code.OTHER_IPIP
                         .note("the old routes are gone, so the packet guard can come on")
                         .run("run", "onlink unset guard"))
@@ -49,19 +53,19 @@ public final class OldRoutes {
     }
 
     private Problem judge(List<RouteMessage> old, ReconcileResult pass) {
-        Map<Prefix, Peer> owners = new HashMap<>();
-        pass.view().peers().forEach(peer -> peer.subnets().forEach(subnet -> owners.put(subnet, peer)));
+        Map<Prefix, Hop> owners = new HashMap<>();
+        pass.hops().forEach(hop -> hop.peer().subnets().forEach(subnet -> owners.put(subnet, hop)));
         owners.keySet().removeAll(pass.missing().keySet());
         List<String> needed = new ArrayList<>();
         for (RouteMessage route : old) {
-            Peer owner = owners.get(route.dst());
+            Hop owner = owners.get(route.dst());
             String text = route.dst() + " via " + route.gateway();
             if (owner == null) {
                 needed.add(text);
-            } else if (route.metric() == 0 && !owner.nodeIp().equals(route.gateway())) {
+            } else if (route.metric() == 0 && !leadsTheSameWay(route, owner)) {
                 return Code.OTHER_IPIP
-                        .error("the old route " + text + " may hide the route to " + owner.name() + " at "
-                                + owner.hostAddress())
+                        .error("the old route " + text + " may hide the route to "
+                                + owner.peer().name() + ", which has another gateway, link or MTU")
                         .run("delete the old route", "ip route del " + text + selector(route));
             }
         }
@@ -78,6 +82,12 @@ public final class OldRoutes {
                 .run(
                         "delete the old routes, also from the network configuration",
                         old.stream().map(this::flush).distinct().collect(Collectors.joining("; ")));
+    }
+
+    private static boolean leadsTheSameWay(RouteMessage old, Hop hop) {
+        return hop.way().via().isTunnel()
+                && hop.way().endpoint().equals(old.gateway())
+                && hop.peer().mtu() == 0;
     }
 
     private String flush(RouteMessage route) {
