@@ -99,7 +99,9 @@ class Host:
         settings = f"--node-name me --node-ip {NODE_IP} --subnet 10.42.1.0/24 --seed {SEED} --encrypt {self.encrypt}"
         files = [f"--{flag}={self.directory}/{flag.split('-')[0]}" for flag in ("key-file", "run-dir", "state-dir")]
         mesh = [f"--config={SETTINGS_OF_INIT}", "--overlay-cidr=10.0.0.0/8"]
-        return self.process(self.name, self.launcher, "agent", *mesh, *settings.split(), *files)
+        # A name server of this machine in 10.0.0.0/8 would leave the overlay without its unreachable route.
+        no_dns = ["unshare", "--mount", "sh", "-c", 'mount --bind /dev/null /etc/resolv.conf; exec "$@"', "-"]
+        return self.process(self.name, *no_dns, self.launcher, "agent", *mesh, *settings.split(), *files)
 
     def restart(self) -> None:
         self.agent.terminate()
