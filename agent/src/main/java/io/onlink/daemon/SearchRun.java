@@ -37,7 +37,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
     Optional<Startup> chooseSubnet(boolean renumber)
             throws ExitException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = loaded.autoSubnet().orElse(null);
-        // The mesh may have loaded.config() the subnet to another host while this one was out.
+        // The mesh may have given the subnet to another host while this one was out.
         boolean newcomer = loaded.memory().isInvited()
                 && loaded.state().seniority(loaded.state().subnets()) == 0;
         if (auto == null || (!renumber && !newcomer && auto.inUse().isPresent())) {

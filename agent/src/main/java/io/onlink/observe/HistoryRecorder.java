@@ -104,10 +104,10 @@ public final class HistoryRecorder {
 
     private void isolation(boolean now) {
         if (now && !isolated) {
-            String text = "this host may be isolated: no other node is heard; keeping the routes of lost peers";
+            String text = "this host may be isolated: no other node is heard; keeping the routes of silent peers";
             history.add(What.GUARDED, "", text, Map.of());
         } else if (isolated && !now) {
-            String text = "this host is connected again: a host answers; checking the lost peers once more";
+            String text = "this host is connected again: a host answers; checking the silent peers once more";
             history.add(What.RELEASED, "", text, Map.of());
         }
         isolated = now;

@@ -100,7 +100,9 @@ public final class InitCommand {
         host.check(config);
         write(settings, config);
         List<Prefix> overlay = config.overlay();
-        List<Ipv4> underlay = own.all().stream().filter(address -> overlay.stream().noneMatch(prefix -> prefix.contains(address))).toList();
+        List<Ipv4> underlay = own.all().stream()
+                .filter(address -> overlay.stream().noneMatch(prefix -> prefix.contains(address)))
+                .toList();
         if (chosen && underlay.size() > 1 && own.outward().isPresent()) {
             out.println("the node IP is " + own.outward().get()
                     + ", by the default route. If other hosts reach this one at another of " + underlay + ", run: "

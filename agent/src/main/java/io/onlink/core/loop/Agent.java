@@ -532,8 +532,8 @@ public final class Agent {
     }
 
     /**
-     * Keeps the last peers if all are silent, because this host may be isolated. Peers that left are removed, and so
-     * are all silent ones after the deletion of a key: the next run must not take them back.
+     * Keeps the last peers if all have lost their routes, because this host may be isolated. Peers that left are removed, and so
+     * are all unheard ones after the deletion of a key: the next run must not take them back.
      */
     private void storePeers() {
         boolean keyDeleted = context.keyProofs.isPending();

@@ -29,7 +29,7 @@ public final class ListFile<T> {
                 .orElse(List.of());
     }
 
-    /** Reads the file {@code subnets}: the subnets of present and lost peers. */
+    /** Reads the file {@code subnets}: the subnets of peers that have unreachable routes. */
     public static ListFile<Prefix> subnets(StateDirectory state) {
         return new ListFile<>(state, StateFile.SUBNETS, Prefix::parse);
     }

@@ -19,7 +19,7 @@ public enum StateFile {
             "after a restart, this agent would not try to rejoin lost members"),
     SUBNETS(
             "a line for each subnet or LAN of a peer that has an unreachable route",
-            "after a reboot, the subnets of lost peers get no unreachable routes"),
+            "after a reboot, the subnets of peers that are gone get no unreachable routes"),
     FINGERPRINTS(
             "a line for each mesh key, and for each deleted key whose peers are still being checked; the line `deleted` after the first such check",
             "a key that is deleted while the agent is stopped expels no host"),

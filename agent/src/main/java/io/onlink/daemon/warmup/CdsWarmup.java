@@ -52,7 +52,7 @@ public final class CdsWarmup {
 
     private static final String OWN_CLASSES = "io/onlink/.*";
 
-    /** Netty's classes for outbound TCP, which agents need for long messages and lost peers. */
+    /** Netty's classes for outbound TCP, which agents need for long messages and silent peers. */
     private static final String TCP_CLASSES =
             "io/netty/(bootstrap/Bootstrap.*|channel/ConnectTimeoutException|channel/nio/AbstractNioChannel.*"
                     + "|handler/timeout/IdleState.*|resolver/(Default(Address|Name)|InetSocket).*|util/internal/SocketUtils.*)";

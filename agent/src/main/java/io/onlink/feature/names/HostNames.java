@@ -77,7 +77,7 @@ public final class HostNames implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         boolean onlyRepair =
-                report.trigger() == Trigger.NETLINK && !report.repairs().isEmpty();
+                report.trigger() == Trigger.NETLINK && report.status().view().equals(status.view());
         status = report.status();
         if (!onlyRepair) {
             job.runWithin(Duration.ofMillis(500));

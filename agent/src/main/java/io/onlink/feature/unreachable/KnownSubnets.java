@@ -20,9 +20,9 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The subnets of all peers that this host has had routes to, also of those that are lost or have left. Not thread-safe. */
+/** The subnets of all peers that this host has had routes to, also of those that are gone or have left. Not thread-safe. */
 public final class KnownSubnets {
-    /** The maximum number of subnets of lost peers. Above it, those that were lost first are forgotten. */
+    /** The maximum number of subnets that have lost their routes. Above it, those that were lost first are forgotten. */
     private static final int MAX_LOST = PeerView.MAX_MEMBERS;
 
     private final Set<Prefix> lost;
@@ -33,7 +33,7 @@ public final class KnownSubnets {
     /** Who had each subnet last, if that is known. A LAN has no owner: its gateway may only have lost the link. */
     private final Map<Prefix, NodeName> owners = new HashMap<>();
 
-    /** Node IPs that were inside a LAN. A lost peer in there could not return if its address were unreachable. */
+    /** Node IPs that were inside a LAN. An absent peer in there could not return if its address were unreachable. */
     private final NavigableSet<Ip> nodesInLans = new TreeSet<>();
 
     private Set<Prefix> routed = new LinkedHashSet<>();
@@ -53,7 +53,7 @@ public final class KnownSubnets {
      *
      * @param networks this host's own subnets and connected networks
      * @param underlay addresses that must stay reachable without the mesh
-     * @return the subnets of lost peers, the oldest first, and then those of the present ones
+     * @return the subnets that have lost their routes, the oldest first, and then those with routes
      */
     public List<Prefix> update(PeerView view, Set<Prefix> networks, NavigableSet<Ip> underlay) {
         if (!view.equals(last)) {

@@ -74,7 +74,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     /** Why prefixes of the overlay get no route. */
     private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
 
-    /** Prefixes that have contained a node IP stay exempt in this run. Otherwise a lost peer in there could not return. */
+    /** Prefixes that have contained a node IP stay exempt in this run. Otherwise an absent peer in there could not return. */
     private final Set<Prefix> withNodes = new HashSet<>();
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;

@@ -67,7 +67,7 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
         BLOCKED,
         /** That route is gone. */
         UNBLOCKED,
-        /** This host may be isolated, so the routes of lost peers stay. */
+        /** This host may be isolated, so the routes of silent peers stay. */
         GUARDED,
         /** This host is connected again. */
         RELEASED,

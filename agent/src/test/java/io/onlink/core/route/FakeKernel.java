@@ -320,7 +320,14 @@ public final class FakeKernel implements Kernel, Links {
         if (change instanceof Change.AddRoute add) {
             String no = refusal(add.route());
             FakeTables.Fib fib = fib(add.route(), tunnel);
-            return !no.isEmpty() ? no : add.route().standby() || (add.route().via().isTunnel() && tables.leadsTo(fib.dst(), add.route().gateway(), tunnel)) ? tables.append(fib) : tables.add(fib);
+            return !no.isEmpty()
+                    ? no
+                    : add.route().standby()
+                                    || (add.route().via().isTunnel()
+                                            && tables.leadsTo(
+                                                    fib.dst(), add.route().gateway(), tunnel))
+                            ? tables.append(fib)
+                            : tables.add(fib);
         }
         if (change instanceof Change.SetUnreachable set) {
             return set(unreachable, set.dst(), set.present());
