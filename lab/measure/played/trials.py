@@ -13,7 +13,7 @@ from host import Failure, Host
 
 Figures = Iterator[tuple[str, float]]
 
-SETTLE_SECONDS, IDLE_SECONDS, EVENTS = 25, 60, 3
+SETTLE_SECONDS, IDLE_SECONDS, EVENTS = 25, 60, 7
 # An event costs until the agent has written its state files.
 AFTERMATH_SECONDS = 5.5
 NEWER_PAGES = ["/targets", "/v1/members", "/v1/members.json", "/v1/paths/all", "/v1/paths.json/all"]
@@ -54,7 +54,8 @@ def idle(host: Host) -> Figures:
 
 
 def events(host: Host) -> Figures:
-    """The median of three. It includes all that the agent does in these seconds, less a quiet second's cost for each."""
+    """The median of seven, because a resync or a full collection falls into some. It includes all that the agent does in
+    these seconds, less a quiet second's cost for each."""
 
     def second() -> float:
         cpu = host.cpu()

@@ -59,13 +59,20 @@ public record PassReport(
 
     /** Whether this pass was only a resync, and has found the host as that pass has. */
     public boolean repeats(@Nullable PassReport before) {
+        return trigger == Trigger.TIMER && result != null && result.applied().isEmpty() && endsAs(before);
+    }
+
+    /** Whether this pass has only restored deleted routes, and leaves the host as that pass has. */
+    public boolean onlyRestoresRoutes(@Nullable PassReport before) {
+        return !repairs.isEmpty() && repairs.stream().allMatch(Change.AddRoute.class::isInstance) && endsAs(before);
+    }
+
+    private boolean endsAs(@Nullable PassReport before) {
         ReconcileResult last = before == null ? null : before.result;
         return before != null
                 && last != null
                 && result != null
-                && trigger == Trigger.TIMER
                 && status.ready() == before.status.ready()
-                && result.applied().isEmpty()
                 && result.view().equals(last.view())
                 && result.hops().equals(last.hops())
                 && result.dump().links().equals(last.dump().links());

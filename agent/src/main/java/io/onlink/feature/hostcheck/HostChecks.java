@@ -93,7 +93,7 @@ public final class HostChecks implements Subsystem {
 
     @Override
     public void afterPass(PassReport report) {
-        if (report.result() != null && !report.repeats(lastPass)) {
+        if (report.result() != null && !report.repeats(lastPass) && !report.onlyRestoresRoutes(lastPass)) {
             lastPass = report;
             long delay = Math.max(0, notBefore - System.nanoTime());
             job.runWithin(Duration.ofNanos(isAwaited(report.result()) ? Math.min(delay, PAUSE.toNanos()) : delay));
