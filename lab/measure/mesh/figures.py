@@ -74,7 +74,9 @@ class Mesh:
         """Idle CPU time falls as the JVM compiles the code that runs once a second."""
         for minute in self.late_minutes:
             time.sleep(max(0, self.started_at + 60 * minute - time.monotonic()))
-            yield f"idle CPU after {minute} min, ms/min", self.idle_rates()[0]
+            cpu, sent = self.idle_rates()
+            yield f"idle CPU after {minute} min, ms/min", cpu
+            yield f"sent when idle after {minute} min, B/s", sent
             yield f"RSS after {minute} min, MiB", median(host.memory_mib("Rss") for host in self.members)
 
     def status(self) -> Rows:
