@@ -73,8 +73,9 @@ def events(host: Host) -> Figures:
 
     kinds: dict[str, Callable[[], object]] = {
         "join": lambda: host.tell("join", 1),
-        "death": lambda: host.tell("kill", 1),
         "repaired route": lambda: host.ip("route delete 10.64.0.0/24"),
+        # Deaths come last, because the agent asks each dead host for ten minutes.
+        "death": lambda: host.tell("kill", 1),
     }
     for kind, event in kinds.items():
         yield f"one {kind}, CPU ms", median(cost(event) for _ in range(EVENTS))

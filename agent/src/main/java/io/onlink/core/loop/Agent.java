@@ -463,7 +463,9 @@ public final class Agent {
                 .others()
                 .malformed()
                 .forEach(m -> rejections.add(new Rejection(m.member(), Rejection.Reason.MALFORMED, m.reason())));
-        members.giveWayTo(admitted.peers());
+        if (!admitted.peers().equals(view.peers())) {
+            members.giveWayTo(admitted.peers());
+        }
         return new PeerView(admitted.peers(), rejections, admitted.lans(), members.absentAddresses());
     }
 

@@ -306,7 +306,7 @@ public final class MemberTable {
 
     private boolean answeredWhileAbsent(PeerRecord peer, Reachability answer, long now) {
         boolean hadRoute = peer.hasRouteForQuestion();
-        if (answer == Reachability.TUNNEL && !endAbsenceIfDue(peer, nodeIps(), now)) {
+        if (answer == Reachability.TUNNEL && !endAbsenceIfDue(peer, takenNodeIps(), now)) {
             peer.askFirst(now);
             proofs.restored(peer.claim);
             boolean unused = updateHold(peer, Silence.REACHABLE, now);
@@ -324,7 +324,7 @@ public final class MemberTable {
         return peer.state != PeerState.ABSENT || peer.hasRouteForQuestion() != hadRoute;
     }
 
-    /** Returns whether it did. {@code used} has the node IPs of the peers with routes. */
+    /** Returns whether it did. {@code used} has the {@link #takenNodeIps}. */
     private boolean endAbsenceIfDue(PeerRecord peer, Set<Ipv4> used, long now) {
         if (now - peer.absentUntil >= 0) {
             move(peer, PeerState.GONE, Event.TIME_IS_UP);
@@ -342,7 +342,7 @@ public final class MemberTable {
             silent.peers().filter(peer -> peer.cached).toList().forEach(peer -> endRoutes(peer, Cause.EXPIRED, now));
         }
         if (absent.size() > 0) {
-            Set<Ipv4> used = nodeIps();
+            Set<Ipv4> used = takenNodeIps();
             absent.peers().toList().forEach(peer -> endAbsenceIfDue(peer, used, now));
         }
     }
@@ -494,8 +494,12 @@ public final class MemberTable {
         return records.size() - absent.size();
     }
 
-    private Set<Ipv4> nodeIps() {
-        return routed().map(peer -> peer.claim.nodeIp()).collect(Collectors.toSet());
+    /** The node IPs of absent peers that a peer with routes has now. */
+    private Set<Ipv4> takenNodeIps() {
+        Set<Ipv4> ofAbsent = absent.peers().map(peer -> peer.claim.nodeIp()).collect(Collectors.toSet());
+        return routed().map(peer -> peer.claim.nodeIp())
+                .filter(ofAbsent::contains)
+                .collect(Collectors.toSet());
     }
 
     /** The advertisement of an alive or silent peer; null for any other name. */
