@@ -26,8 +26,10 @@ public final class OldRoutes {
     private final LinuxKernel kernel;
     private final FactsFile facts;
 
-    /** Reading all routes is costly. So a run repeats it only during a takeover. */
+    /** Reading all routes is costly. So a run repeats it only during a takeover, and when its own routes have changed. */
     private boolean watching = true;
+
+    private List<Hop> hops = List.of();
 
     public OldRoutes(Config config, LinuxKernel kernel, FactsFile facts) {
         this.config = config;
@@ -37,6 +39,8 @@ public final class OldRoutes {
 
     /** What the user has to know after this pass. */
     public Optional<Problem> check(ReconcileResult pass) throws KernelException {
+        watching |= !pass.hops().equals(hops);
+        hops = pass.hops();
         List<RouteMessage> old = watching ? kernel.foreignTunnelRoutes(config.overlay()) : List.of();
         boolean awaitsGuard = config.guard() == Config.PacketGuard.OFF
                 && !(old.isEmpty() && facts.get(FactsFile.Fact.TAKEOVER).isEmpty());

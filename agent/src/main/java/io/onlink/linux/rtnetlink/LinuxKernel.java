@@ -173,6 +173,9 @@ public final class LinuxKernel implements Kernel, Links {
         }
         RouteMessage.requestDumpOfAll(connection.request(), oif.getAsInt());
         NetlinkConnection.Answer<RouteMessage> routes = connection.dump(Uapi.RTM_NEWROUTE, message -> {
+            if (OwnershipMark.isManaged(message)) {
+                return null;
+            }
             RouteMessage route = RouteMessage.decode(message);
             boolean old = OwnershipMark.isForeign(route)
                     && route.table() == Uapi.RT_TABLE_MAIN

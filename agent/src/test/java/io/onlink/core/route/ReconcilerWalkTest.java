@@ -82,6 +82,7 @@ class ReconcilerWalkTest {
             throws KernelException {
         String before = kernel + kernel.nexthops();
         List<String> foreign = foreign(kernel);
+        List<String> oursBefore = ours(kernel);
         ReconcileResult result = reconciler.reconcile(dump -> view, dst -> true);
         String all = String.join("\n", history) + "\nbefore:\n" + before + "\nwritten: " + result.applied()
                 + "\nrefused: " + result.failures();
@@ -89,9 +90,15 @@ class ReconcilerWalkTest {
                 .flatMap(ReconcilerWalkTest::lines)
                 .sorted()
                 .toList();
+        // A foreign route to the same host is no conflict, and our route then stays behind it.
         List<String> conflicting = foreign.stream()
                 .filter(line -> !line.contains(" metric "))
+                .filter(line -> desired.stream()
+                        .noneMatch(route -> line.replaceFirst(" nhid [0-9]+", "")
+                                .startsWith(route.substring(0, route.indexOf("proto")))))
                 .map(line -> line.substring(0, line.indexOf(' ')))
+                .filter(dst -> oursBefore.stream()
+                        .noneMatch(line -> line.startsWith(dst) && line.endsWith("dev tunl0 proto onlink onlink")))
                 .toList();
         assertThat(ours(kernel))
                 .as(all)
