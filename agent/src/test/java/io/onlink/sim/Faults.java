@@ -57,16 +57,15 @@ final class Faults {
         world.time().at(world.plan().faultsEnd(), this::endAll);
     }
 
-    /** All names of such a run have the same hash, so the new host tries the subnet of the host that is off. */
+    /** All names of such a run have the same hash, so the new host tries the subnet of the host that is off. All members restart before. */
     private void newHostDuringOutage() {
-        SimHost first = world.hosts().get(0);
         SimHost off = world.hosts().get(1);
         SimHost newcomer = world.hosts().get(world.hosts().size() - 1);
         newcomer.delivered = false;
         world.time().at(40 * SECOND, off::powerOff);
         world.time().at(55 * SECOND, () -> {
-            first.kill();
-            first.start();
+            world.hosts().forEach(SimHost::kill);
+            world.hosts().forEach(SimHost::start);
         });
         world.time().at(70 * SECOND, () -> {
             newcomer.delivered = true;

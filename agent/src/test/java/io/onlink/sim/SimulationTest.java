@@ -53,7 +53,7 @@ class SimulationTest {
     @Test
     void newHostLeavesTheSubnetOfAHostThatIsOff() {
         long noOtherFaults = 1000 * Plan.TEN_MINUTES;
-        assertInvariantsHold(new Plan(4, 3, 1, noOtherFaults, Plan.brief(0).length(), true, false, false), 0);
+        assertInvariantsHold(new Plan(4, 4, 1, noOtherFaults, Plan.brief(0).length(), true, false, false), 0);
     }
 
     /** The only seed restarts without its state, and a waiting host reaches it before the members do. */
