@@ -38,8 +38,12 @@ final class CarrierChecks {
         }
         Dump state = host.kernel.state();
         for (Device device : state.devices()) {
-            if (state.table().all().stream()
-                    .noneMatch(route -> route.via().link().equals(device.name()))) {
+            // A peer without an agent cannot change its carrier, so its link must stay.
+            boolean peerMaySend = host.kernel.gateways().containsValue(device.remote())
+                    && running.stream().noneMatch(peer -> peer.ip.equals(device.remote()));
+            if (!peerMaySend
+                    && state.table().all().stream()
+                            .noneMatch(route -> route.via().link().equals(device.name()))) {
                 violated(host + " keeps the unused link " + device.name());
             }
         }

@@ -49,7 +49,8 @@ import java.util.TreeMap;
  *       less 5 s. A route that exists only because of a false claim does not count.
  *   <li>I9: no agent's loop spins, and false messages never make it hold more than {@value #MAX_MEMBERS} members.
  *   <li>I10: nothing is written later than {@code hold} and 45 s after the last fault, also no IPsec state or policy.
- *       The exception is closing a UDP port, which waits for six minutes after its last use.
+ *       The exception is closing a UDP port, which waits for six minutes after its last use. A host that chooses its subnet
+ *       after the last fault has that time from its choice on, because its agent starts only then.
  *   <li>I11: at the end all agents, if there are at least two, have equal views and are ready. They have exactly the
  *       routes to each other and to hosts without an agent whose tunnels answer. An absent host may have a route to its tunnel address.
  *   <li>I12: while no path is cut, the first view that an agent considers complete contains every agent that has been
@@ -63,7 +64,7 @@ import java.util.TreeMap;
  *       an unreachable one. After a reboot this holds from the agent's start. It ends when the host leaves.
  *   <li>I16: at the end each pair of agents is on its best carrier, and packets pass in both directions. If both
  *       encrypt, these are encrypted and others are dropped. If one requires encryption and the other has it off, none
- *       passes. No link is left without a route.
+ *       passes. No link is left without a route, unless its peer has no agent.
  *   <li>I17: in a run with broken pairs, no packet loops. In its last 30 s, packets pass between all hosts that reach each other or
  *       have a common neighbour that relays, and only the latter use a relay. Around a hub without other faults, nobody is declared dead.
  *       Such a run checks I3 to I7, I9 and I15 besides.
@@ -101,6 +102,7 @@ final class Invariants {
     private final CarrierChecks carrierChecks;
     private final EncryptionChecks encryptionChecks;
     private final SubnetChecks subnetChecks;
+    private final Map<SimHost, Long> chosenAt = new HashMap<>();
     private long lastFalseMessage = NEVER;
     private final Map<List<SimHost>, Long> silentSince = new HashMap<>();
     private final Map<List<SimHost>, Long> tunnelSilentSince = new HashMap<>();
@@ -169,6 +171,7 @@ final class Invariants {
 
     /** Called when a host has chosen a subnet, before it creates its tunnel. */
     void subnetChosen(SimHost host, Prefix subnet) {
+        chosenAt.put(host, now());
         subnetChecks.chosen(host, subnet, other -> couldObject(other, host));
         if (sinceFalseMessage() < RECOVERY) {
             return;
@@ -280,6 +283,7 @@ final class Invariants {
 
     private void checkSettled(SimHost host, List<Change> changes) {
         if (isSettled()
+                && now() > chosenAt.getOrDefault(host, 0L) + SETTLING_LIMIT
                 && !changes.stream().allMatch(change -> change instanceof Change.SetUdpPort port && !port.open())) {
             violated("I10: " + host + " still writes " + changes);
         }

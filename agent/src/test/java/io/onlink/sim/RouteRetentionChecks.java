@@ -102,7 +102,7 @@ final class RouteRetentionChecks {
     /**
      * Checks that the peer was not lost because the host is isolated. With fewer than three peers the host cannot notice
      * that; one more is needed here because a route may be of the previous run. Routes for false claims do not count, nor
-     * do those of peers that this run does not know.
+     * do those of peers that this run does not know, or the routes by which absent peers are asked.
      */
     private void checkIsolation(SimHost host, SimHost peer, Prefix dst, Map<Prefix, Ipv4> before) {
         SimAgent agent = Objects.requireNonNull(host.agent);
@@ -114,7 +114,10 @@ final class RouteRetentionChecks {
                 .min()
                 .orElse(-1);
         boolean severalPeers = world.hosts().stream()
-                        .filter(other -> before.containsValue(other.ip) && agent.knows(other.name))
+                        .filter(other -> before.entrySet().stream()
+                                        .anyMatch(route -> route.getValue().equals(other.ip)
+                                                && !route.getKey().isSingleAddress())
+                                && agent.knows(other.name))
                         .count()
                 >= 4;
         boolean noFalseMessage = world.invariants().sinceFalseMessage() > isolatedFor;
