@@ -60,6 +60,9 @@ public final class TunnelSocket implements AutoCloseable {
         /** Called when the destination host reports that no process listens on the port (ECONNREFUSED). */
         void refused(Ip to, int port);
 
+        /** Called when the destination host itself sends another error, as its firewall does with "administratively prohibited". */
+        void rejected(Ip to, int port);
+
         /**
          * Called when an ICMP error reports the largest packet that can be forwarded to the destination, in
          * bytes.
@@ -303,9 +306,19 @@ public final class TunnelSocket implements AutoCloseable {
                 listener.tooBig(readAddress(), control.buffer.getInt(EXTENDED_ERROR + 8));
             } else if (errno == Errno.ECONNREFUSED) {
                 listener.refused(readAddress(), readPort());
+            } else if ((errno == Errno.EHOSTUNREACH || errno == Errno.EACCES)
+                    && readSender().equals(readAddress())) {
+                listener.rejected(readAddress(), readPort());
             }
         }
         return true;
+    }
+
+    /** The sender of an ICMP error follows {@code struct sock_extended_err}: {@code SO_EE_OFFENDER} in ip(7). */
+    private Ip readSender() {
+        byte[] bytes = new byte[address.family().bits() / 8];
+        control.buffer.get(EXTENDED_ERROR + 16 + addressOffset(), bytes);
+        return Ip.of(bytes);
     }
 
     @Override

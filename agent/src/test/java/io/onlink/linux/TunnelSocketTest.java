@@ -32,6 +32,31 @@ class TunnelSocketTest implements TunnelSocket.Listener {
         });
     }
 
+    /** The first error comes from this host, which is not the destination of that packet. */
+    @Test
+    void onlyTheFirewallOfTheDestinationIsASignOfLife() throws Exception {
+        Namespace.inside(() -> {
+            Namespace.run("ip route add 10.42.2.0/24 dev tunl1");
+            Namespace.run("iptables -A OUTPUT -d 10.42.2.0 -j REJECT --reject-with icmp-admin-prohibited");
+            Namespace.run("iptables -A INPUT -p udp -j REJECT --reject-with icmp-admin-prohibited");
+            Ipv4 self = Ipv4.parse("10.42.1.0");
+            try (TunnelSocket socket = TunnelSocket.open(new TunnelSocket.Place("", self, 5116), 1452)) {
+                socket.send(Ipv4.parse("10.42.2.0"), 9, new byte[1], 1);
+                socket.receive(this);
+                socket.send(self, 9, new byte[1], 1);
+                await().pollInSameThread().untilAsserted(() -> {
+                    socket.receive(this);
+                    assertThat(reports).containsExactly("10.42.1.0 rejects port 9");
+                });
+            }
+        });
+    }
+
+    @Override
+    public void rejected(Ip to, int port) {
+        reports.add(to + " rejects port " + port);
+    }
+
     @Override
     public void datagram(Ip from, byte[] head, int length) {
         reports.add("datagram from " + from);

@@ -6,6 +6,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.thread.Deadline;
 import io.onlink.base.thread.InputFaults;
+import io.onlink.feature.path.probe.HostQuestions;
 import io.onlink.feature.path.probe.Packet;
 import io.onlink.feature.path.probe.ProbeIo;
 import io.onlink.feature.path.probe.Prober;
@@ -102,6 +103,14 @@ final class ProbeSocket implements ProbeIo, TunnelSocket.Listener, AutoCloseable
     @Override
     public void refused(Ip to, int port) {
         paths.of(address.family()).refused(to, port, System.nanoTime());
+    }
+
+    /** That is a sign of life. At the port of the probes it says nothing about the peer's agent, so it does not count there. */
+    @Override
+    public void rejected(Ip to, int port) {
+        if (port == HostQuestions.UNUSED_PORT) {
+            refused(to, port);
+        }
     }
 
     @Override
