@@ -10,6 +10,7 @@ import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.FakeKernel;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.linux.model.Change;
 import io.onlink.linux.model.KernelException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +38,16 @@ class LeaveTest {
     void leavingRemovesTheRoutes() {
         assertThat(Leaving.withdraw(reconciler))
                 .isEqualTo(Response.text(200, "left the mesh; Onlink's routes are removed from this host"));
+    }
+
+    /** Otherwise the kernel's answer to a late probe would follow the default route. */
+    @Test
+    void overlayIsUnreachableUntilTheTunnelAddressIsGone() throws KernelException {
+        assertThat(kernel.apply(List.of(new Change.SetUnreachable(Prefix.parse("10.42.0.0/16"), true))))
+                .isEmpty();
+        Leaving.withdraw(reconciler);
+        assertThat(String.join("\n", kernel.written()))
+                .containsSubsequence("ip address del", "ip route del unreachable");
     }
 
     @Test

@@ -273,12 +273,13 @@ public final class Reconciler {
     public List<Failure> withdraw() throws KernelException {
         Dump dump = kernel.dump();
         List<Change> changes = new ArrayList<>(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
-        changes.addAll(UnreachableRoutes.deleteAll(dump));
         changes.addAll(DevicePlan.deleteAll(dump));
         dump.link(settings.tunnel())
                 .map(Link::ownAddresses)
                 .orElse(List.of())
                 .forEach(address -> changes.add(new Change.DeleteAddress(settings.tunnel(), address)));
+        // Last, because the kernel answers the peers' probes as long as it has links and address.
+        changes.addAll(UnreachableRoutes.deleteAll(dump));
         List<Change> applied = new ArrayList<>();
         List<Failure> failures = new ArrayList<>();
         apply(changes, applied, failures);

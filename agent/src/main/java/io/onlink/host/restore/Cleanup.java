@@ -89,18 +89,20 @@ public class Cleanup {
     public int run() throws KernelException {
         Dump dump = kernel.dump();
         apply(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
-        apply(UnreachableRoutes.deleteAll(dump));
+        List<Change> unreachable = UnreachableRoutes.deleteAll(dump);
         apply(DevicePlan.deleteAll(dump));
         done.stream()
                 .filter(Change.DeleteLink.class::isInstance)
                 .forEach(change -> lines.add("removed: " + ((Change.DeleteLink) change).link()));
         // Without any trace of an agent, the tunnel belongs to another program.
-        boolean agentRan = !done.isEmpty() || !original.isEmpty() || isGuardInstalled();
+        boolean agentRan = !done.isEmpty() || !unreachable.isEmpty() || !original.isEmpty() || isGuardInstalled();
         for (Link link : dump.links()) {
             if (link.tunnel().device().isEmpty()) {
                 release(link, agentRan && link.name().equals(tunnel));
             }
         }
+        // Only now, because the kernel answers the peers' probes as long as it has links and addresses.
+        apply(unreachable);
         restoreSysctls();
         if (failures.isEmpty() && removeEncryption()) {
             lines.add("removed: the IPsec keys and policies");
