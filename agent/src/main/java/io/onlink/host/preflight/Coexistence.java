@@ -81,7 +81,7 @@ public final class Coexistence {
 
     /**
      * Something of another program that receives IPIP packets, such as Calico or a real server of IPVS; empty if there is nothing.
-     * An address in this host's own subnet is no such thing, whoever has added it.
+     * An address in this host's own subnet does not count, even if a person has added it.
      */
     static Optional<String> ipipUser(Config config, Dump dump, Links links) throws KernelException {
         String tunnel = config.tunnel();

@@ -26,7 +26,7 @@ public final class HeldSubnets {
 
     private final ReservedSubnets reserved;
 
-    /** The boot ids of the older agents that have found no free subnet. They take a reserved subnet only if nobody objects. */
+    /** The boot ids of the older agents that have found no free subnet. They take a reserved subnet only if no member objects. */
     private final Map<NodeName, Long> foundNothing = new HashMap<>();
 
     public HeldSubnets(ReservedSubnets reserved) {
