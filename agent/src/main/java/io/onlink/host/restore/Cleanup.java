@@ -7,6 +7,7 @@ import io.onlink.core.route.RouteDiff;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.DevicePlan;
 import io.onlink.core.route.plan.LinkPlan;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.encryption.xfrm.Xfrm;
 import io.onlink.feature.guard.GuardBackend;
@@ -182,7 +183,7 @@ public class Cleanup {
             original.forgetSysctl(RecordingKernel.SEND_REDIRECTS);
         }
         original.sysctls().forEach((name, value) -> {
-            String command = "sysctl -w " + ProcFiles.sysctl(name) + "=" + value;
+            String command = "sysctl -w " + Problem.word(ProcFiles.sysctl(name) + "=" + value);
             try {
                 if (ProcFiles.read(name).orElse(value) != value) {
                     ProcFiles.write(name, value);
@@ -200,7 +201,7 @@ public class Cleanup {
         List<String> off = new ArrayList<>();
         original.sysctls().forEach((name, value) -> {
             if (ForwardingUse.isSwitch(name)) {
-                off.add(ProcFiles.sysctl(name) + "=" + value);
+                off.add(Problem.word(ProcFiles.sysctl(name) + "=" + value));
             }
             if (ForwardingUse.followsSwitch(name, value)) {
                 original.forgetSysctl(name);

@@ -34,6 +34,10 @@ public final class OriginalState implements Notes {
     private static final String HERE = "here";
     private static final String SYSCTL = "sysctl net/ipv4/";
 
+    /** The sysctls that any release changes, as in {@link ProcFiles#read}. The agent writes the notes, but root restores them. */
+    private static final String KNOWN = "ip_forward|(\\.\\./ipv6/)?conf/(?!\\.\\.?/)[^/\\p{Cc}]+/"
+            + "(forwarding|rp_filter|route_localnet|accept_redirects|send_redirects|accept_ra)";
+
     private static final Logger LOG = LoggerFactory.getLogger(OriginalState.class);
 
     private final StateDirectory state;
@@ -130,7 +134,7 @@ public final class OriginalState implements Notes {
         Map<String, Integer> sysctls = new TreeMap<>(Comparator.comparing((String name) -> !name.equals("ip_forward"))
                 .thenComparing(Comparator.naturalOrder()));
         notes.forEach((name, value) -> {
-            if (name.startsWith(SYSCTL) && value.matches("[0-9]{1,9}")) {
+            if (name.matches(SYSCTL + "(" + KNOWN + ")") && value.matches("[0-9]{1,9}")) {
                 sysctls.put(name.substring(SYSCTL.length()), Integer.parseInt(value));
             }
         });

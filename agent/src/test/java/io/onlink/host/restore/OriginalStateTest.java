@@ -14,6 +14,8 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OriginalStateTest {
     @TempDir
@@ -76,5 +78,20 @@ class OriginalStateTest {
         assertThat(original.hasMade("onl0", OptionalInt.of(6))).isFalse();
         assertThat(original.hasMade("onl0", OptionalInt.empty())).isFalse();
         assertThat(original.hasMade("onl1", OptionalInt.of(7))).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/etc/number",
+                "../../kernel/modules_disabled",
+                "tcp_syncookies",
+                "conf/../forwarding",
+                "conf/a/../../forwarding"
+            })
+    void unknownSysctlIsNotRestored(String name) {
+        OriginalState.in(directory).noteSysctl(name, 0);
+        OriginalState.in(directory).noteSysctl("../ipv6/conf/eth0.7/accept_ra", 1);
+        assertThat(OriginalState.in(directory).sysctls()).containsOnlyKeys("../ipv6/conf/eth0.7/accept_ra");
     }
 }
