@@ -8,12 +8,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes small text files in {@code /etc}. */
+/**
+ * Reads and writes the host's small text files for a command, mostly in {@code /etc}. Writes are atomic, and each error names its
+ * file.
+ */
 public final class HostFiles {
     private static final int MAX_BYTES = 64 * 1024;
 
@@ -42,15 +47,14 @@ public final class HostFiles {
     private static void write(Path file, String text, String permissions) throws ExitException {
         try {
             makeDirectory(file.toAbsolutePath().getParent());
-            AtomicFiles.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+            AtomicFiles.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), permissions);
         } catch (IOException e) {
             throw ExitException.config("cannot write " + file + ": " + IoErrors.text(e));
         }
     }
 
     /** Readable by all, whatever the umask is. */
-    private static void makeDirectory(@Nullable Path directory) throws IOException {
+    static void makeDirectory(@Nullable Path directory) throws IOException {
         if (directory != null && !Files.isDirectory(directory)) {
             makeDirectory(directory.getParent());
             AtomicFiles.makeDirectory(directory);
@@ -91,6 +95,16 @@ public final class HostFiles {
         } catch (IOException e) {
             throw ExitException.unavailable("cannot delete " + file + ": " + IoErrors.text(e));
         }
+    }
+
+    /** Deletes a directory with all its content. It follows no symbolic link. */
+    static void deleteTree(Path top) throws ExitException {
+        if (Files.isDirectory(top, LinkOption.NOFOLLOW_LINKS)) {
+            for (String name : Objects.requireNonNullElse(top.toFile().list(), new String[0])) {
+                deleteTree(top.resolve(name));
+            }
+        }
+        delete(top);
     }
 
     /** The lines of a key file that contain keys; none if there is no file. */

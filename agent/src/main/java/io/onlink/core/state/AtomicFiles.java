@@ -11,6 +11,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,6 +28,11 @@ public final class AtomicFiles {
 
     /** Replaces the file: writes a new one beside it, syncs it to the disk, renames it, and syncs the directory. */
     public static void replace(Path file, ByteBuffer content) throws IOException {
+        replace(file, content, "rw-------");
+    }
+
+    /** The same for a file with these permissions, such as {@code rw-r--r--}. */
+    public static void replace(Path file, ByteBuffer content, String permissions) throws IOException {
         Path directory = directory(file);
         makeDirectory(directory);
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
@@ -41,7 +47,7 @@ public final class AtomicFiles {
                 }
                 channel.force(true);
             }
-            matchOwner(fresh, directory);
+            setAccess(fresh, PosixFilePermissions.fromString(permissions));
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             remove(fresh, e);
@@ -83,13 +89,21 @@ public final class AtomicFiles {
         }
     }
 
-    /** Gives a file written by root to the directory's owner: after a command run by hand as root, the agent must still have access. */
-    private static void matchOwner(Path fresh, Path directory) throws IOException {
-        UserPrincipal owner = Files.getOwner(directory);
-        if (Files.getAttribute(fresh, "unix:uid").equals(0)
-                && !Files.getOwner(fresh).equals(owner)) {
+    /**
+     * Sets the permissions, and gives a file of root to the directory's owner, so that the agent can still use it. That owner can
+     * replace the file by a symbolic link at any time, so no call here follows one.
+     */
+    static void setAccess(Path fresh, Set<PosixFilePermission> permissions) throws IOException {
+        PosixFileAttributeView file =
+                Files.getFileAttributeView(fresh, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (!permissions.equals(OWNER_ONLY)) {
+            file.setPermissions(permissions);
+        }
+        UserPrincipal owner = Files.getOwner(directory(fresh));
+        if (Files.getAttribute(fresh, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(0)
+                && !file.getOwner().equals(owner)) {
             try {
-                Files.setOwner(fresh, owner);
+                file.setOwner(owner);
             } catch (IOException refused) {
                 // Root without CAP_CHOWN, as in a container: the file is complete, and remains root's.
             }

@@ -2,11 +2,9 @@ package io.onlink.feature.workload;
 
 import io.onlink.core.state.AtomicFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -17,6 +15,8 @@ import java.util.Optional;
  * the setting has changed.
  */
 public final class NetworkFiles {
+    private static final int MAX_BYTES = 64 * 1024;
+
     private final Path environment;
     private final Path link;
     private final Path podman;
@@ -28,7 +28,7 @@ public final class NetworkFiles {
         this.podman = stateDir.resolve("podman.json");
     }
 
-    /** Podman reads it through a symbolic link. It stays after a leave, because Podman needs it to stop a container. */
+    /** Without the service, Podman reads this file through a symbolic link. It stays after a leave, because Podman needs it to stop a container. */
     public Path podman() {
         return podman;
     }
@@ -37,17 +37,25 @@ public final class NetworkFiles {
         return environment;
     }
 
+    /** The text of {@code subnet.env}; empty if there is no file. It follows no symbolic link. */
+    public String readEnvironment() throws IOException {
+        return new String(AtomicFiles.read(environment, MAX_BYTES).orElse(new byte[0]), StandardCharsets.UTF_8);
+    }
+
     /** Replaces a file atomically, unless it has that content: runtimes reload at every change. Returns whether it did. */
     public static boolean write(Path file, String content) throws IOException {
-        byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
-        if (Files.isReadable(file)
-                && Files.size(file) == bytes.length
-                && Arrays.equals(Files.readAllBytes(file), bytes)) {
+        if (has(file, content)) {
             return false;
         }
-        AtomicFiles.replace(file, ByteBuffer.wrap(bytes));
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        AtomicFiles.replace(file, StandardCharsets.UTF_8.encode(content), "rw-r--r--");
         return true;
+    }
+
+    static boolean has(Path file, String content) throws IOException {
+        byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
+        return Files.isReadable(file)
+                && Files.size(file) == bytes.length
+                && Arrays.equals(Files.readAllBytes(file), bytes);
     }
 
     /** The CNI configuration that an agent has written. Never a file with another name: root deletes it. */
