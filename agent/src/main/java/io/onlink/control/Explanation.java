@@ -36,7 +36,7 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
     }
 
     Response response(String address, boolean json) {
-        boolean isName = !address.matches("[0-9.]*|.*[:/].*");
+        boolean isName = !address.isEmpty() && !Ip.isMeant(address);
         if (isName && addressOf(address).isEmpty()) {
             return StatusPage.noPeer(status, address);
         }

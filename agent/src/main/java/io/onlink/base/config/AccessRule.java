@@ -31,7 +31,7 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
         public static Hosts parse(String text) {
             if (text.contains("/")) {
                 return new Hosts("", Optional.of(Prefix.parse(text)));
-            } else if (looksLikeAddress(text)) {
+            } else if (Ip.isMeant(text)) {
                 return at(Ip.parse(text));
             } else if (!text.matches("[A-Za-z0-9._*-]{1," + ValueParser.MAX_NODE_NAME + "}")) {
                 throw new IllegalArgumentException(
@@ -42,15 +42,11 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
 
         /** The host with this name. Empty if a rule would read the name as an address. */
         public static Optional<Hosts> named(String name) {
-            return looksLikeAddress(name) ? Optional.empty() : Optional.of(new Hosts(name, Optional.empty()));
+            return Ip.isMeant(name) ? Optional.empty() : Optional.of(new Hosts(name, Optional.empty()));
         }
 
         public static Hosts at(Ip address) {
             return new Hosts("", Optional.of(Prefix.of(address, address.family().bits())));
-        }
-
-        private static boolean looksLikeAddress(String text) {
-            return text.contains(":") || text.matches("[0-9]+\\.[0-9.*]+");
         }
 
         /** Whether the pattern covers the whole name. Case matters, as it does for node names and grants. A prefix covers no name. */

@@ -1,5 +1,6 @@
 package io.onlink.base.config;
 
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import java.util.Optional;
 
@@ -16,13 +17,18 @@ public record Seed(String host, int port) {
     private static final int MAX_NAME_LENGTH = 253;
     private static final String LABEL = "[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?";
 
+    /** No top-level domain is a number (RFC 3696 section 2). A resolver would read the name 101 as 0.0.0.101. */
+    private static final String NUMERIC_END = "(.*\\.)?[0-9]+";
+
     public Seed {
-        if (ValueParser.looksNumeric(host)) {
+        if (Ip.isMeant(host)) {
             Ipv4 address = Ipv4.parse(host);
             if (!address.isUnicast() && !address.isLoopback()) {
                 throw new IllegalArgumentException(host + " cannot be the address of a node");
             }
-        } else if (host.length() > MAX_NAME_LENGTH || !host.matches(LABEL + "(\\." + LABEL + ")*\\.?")) {
+        } else if (host.length() > MAX_NAME_LENGTH
+                || host.matches(NUMERIC_END)
+                || !host.matches(LABEL + "(\\." + LABEL + ")*\\.?")) {
             throw new IllegalArgumentException("'" + host + "' is neither an IPv4 address nor a DNS name");
         }
         if (port < 1 || port > 65535) {
@@ -49,7 +55,7 @@ public record Seed(String host, int port) {
 
     /** The address; empty if the seed is given by name. */
     public Optional<Ipv4> address() {
-        return ValueParser.looksNumeric(host) ? Optional.of(Ipv4.parse(host)) : Optional.empty();
+        return Ip.isMeant(host) ? Optional.of(Ipv4.parse(host)) : Optional.empty();
     }
 
     /**

@@ -248,11 +248,6 @@ final class ValueParser {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether this is an address, not a name: no top-level domain is a number (RFC 3696 section 2). */
-    static boolean looksNumeric(String host) {
-        return host.substring(host.lastIndexOf('.') + 1).matches("[0-9]+");
-    }
-
     private static OptionalInt number(String text, int min, int max) {
         if (!text.matches("[0-9]{1,6}")) {
             return OptionalInt.empty();

@@ -27,6 +27,11 @@ public sealed interface Ip extends Comparable<Ip> permits Ipv4, Ipv6 {
         };
     }
 
+    /** Whether a person means an address by this word, and not the name of a host. The address may be invalid, such as 10.1.2 or 10.1.*. */
+    static boolean isMeant(String word) {
+        return word.matches("[0-9]+\\.[0-9.*]+|.*[:/].*");
+    }
+
     Family family();
 
     /** 4 or 16 bytes, in network order. */

@@ -134,7 +134,7 @@ class ValueParserTest {
         "[::1]:5114, IPv6 is not supported",
         "::1, IPv6 is not supported",
         "1.2.3, is not an IPv4 address",
-        "host.7, is not an IPv4 address",
+        "host.7, neither an IPv4 address nor a DNS name",
         "256.1.1.1, is not an IPv4 address",
         "0.0.0.0, cannot be the address of a node",
         "255.255.255.255, cannot be the address of a node",
