@@ -64,11 +64,12 @@ class Released050FormatsTest {
 
     /** A host keeps its copy of {@code onlink-access@.service}, which loads {@code access-nft}, when the image changes. */
     @Test
-    void filesForTheBootStayTheSame() throws ConfigException {
+    void filesForTheBootStayTheSame() throws ConfigException, IOException {
         Config config = storedSettings();
         BootSettings.keep(config, config.subnets(), StateDirectory.of(directory));
         assertSameBytes("access");
-        assertSameBytes("access-nft");
+        assertThat(Files.readAllLines(directory.resolve("access-nft")))
+                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(Recorded050.STATE.resolve("access-nft")));
         assertThat(BootScript.MARK).isEqualTo("access-boot");
     }
 

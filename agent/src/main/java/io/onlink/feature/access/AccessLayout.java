@@ -52,6 +52,8 @@ final class AccessLayout {
     /** The rule that tells the mode enforce from the mode count. */
     static final NftRule DROP = new NftRule(VERDICT, ANY.drop(COUNTER).steps());
 
+    static final Packets REPLIES = new Packets(ANY.reply(), "ct direction reply");
+
     private final AccessPolicy policy;
     private final Config config;
     private final List<String> chains = new ArrayList<>(List.of(ALWAYS, DENY, VERDICT));
@@ -85,19 +87,39 @@ final class AccessLayout {
         return new NftTable(List.of(ARRIVING), layout.chains, layout.sets, layout.rules, Map.of(COUNTER, 0L));
     }
 
-    /** Packets for a subnet are selected on any link, because a neighbour can send them with a plain route. */
-    private void select() {
-        for (Prefix subnet : policy.subnets()) {
-            add(ARRIVING.name(), to(subnet).then(goTo(subnetChain(subnet.family()))));
-        }
+    /** Packets that also the {@link BootScript} matches: for the kernel, and in the words of nft(8). */
+    record Packets(NftMatch match, String words) {}
+
+    /** The packets for this host's workloads. They are selected on any link, because a neighbour can send them with a plain route. */
+    static List<Packets> forWorkloads(Config config, List<Prefix> subnets, Family family) {
+        String destination = family == Family.IPV4 ? "ip daddr " : "ip6 daddr ";
+        List<Packets> all = new ArrayList<>();
+        family.among(subnets).forEach(subnet -> all.add(new Packets(to(subnet), destination + subnet)));
         // A runtime keeps its containers in a former subnet of this host.
-        for (Prefix overlay : config.overlay()) {
+        for (Prefix overlay : family.among(config.overlay())) {
             config.bridge()
-                    .ifPresent(bridge -> add(
-                            ARRIVING.name(),
-                            to(overlay)
-                                    .named(NftExpression.loadRouteLink(), bridge)
-                                    .then(goTo(subnetChain(overlay.family())))));
+                    .ifPresent(bridge -> all.add(new Packets(
+                            to(overlay).named(NftExpression.loadRouteLink(), bridge),
+                            destination + overlay + " fib daddr oifname \"" + bridge + "\"")));
+        }
+        return all;
+    }
+
+    /** The packets that need no rule, beside the {@link #REPLIES}. */
+    static List<Packets> exempt(Config config) {
+        return Stream.concat(
+                        Stream.concat(Stream.of("lo"), config.bridge().stream())
+                                .map(link -> new Packets(
+                                        ANY.named(NftUapi.NFT_META_IIFNAME, link), "iifname \"" + link + "\"")),
+                        Stream.of(new Packets(
+                                ANY.tracked(NftUapi.NFT_CT_STATE, NftUapi.NF_CT_STATE_RELATED), "ct state related")))
+                .toList();
+    }
+
+    private void select() {
+        for (Family family : Family.values()) {
+            forWorkloads(config, policy.subnets(), family)
+                    .forEach(packets -> add(ARRIVING.name(), packets.match.then(goTo(subnetChain(family)))));
         }
         for (Prefix lan : config.lans()) {
             for (String link : List.of(config.tunnel(), Device.PREFIX + "+")) {
@@ -111,7 +133,7 @@ final class AccessLayout {
     /** The state "established" is not enough. A client needs its rule for as long as its connection lasts. */
     private void allow(String chain, Family family, Predicate<AccessRule> applies, Map<String, Set<Prefix>> sources) {
         chains.add(chain);
-        add(chain, ANY.reply().accept());
+        add(chain, REPLIES.match.accept());
         for (AccessRule rule : policy.rules()) {
             if (rule.has(family) && applies.test(rule)) {
                 NftMatch port = port(ANY, rule.ports(), family).of(family);
@@ -163,12 +185,7 @@ final class AccessLayout {
     }
 
     private void always() {
-        Stream.concat(Stream.of("lo"), config.bridge().stream())
-                .forEach(link ->
-                        add(ALWAYS, ANY.named(NftUapi.NFT_META_IIFNAME, link).accept()));
-        add(
-                ALWAYS,
-                ANY.tracked(NftUapi.NFT_CT_STATE, NftUapi.NF_CT_STATE_RELATED).accept());
+        exempt(config).forEach(packets -> add(ALWAYS, packets.match.accept()));
         for (Prefix subnet : policy.subnets()) {
             add(
                     ALWAYS,

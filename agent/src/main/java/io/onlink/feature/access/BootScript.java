@@ -15,7 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The script with which {@code onlink-access@.service} closes a host at boot. An agent in a container cannot run before the other containers. */
+/**
+ * The script with which {@code onlink-access@.service} closes a host at boot. An agent in a container cannot run before the other
+ * containers, so the host loads this script with {@code nft}. It has the rules of {@link AccessLayout} that need no peer.
+ *
+ * <p>The unit refuses unknown kinds of line, and hosts keep their unit when the image changes. So a new kind of line needs a new
+ * file.
+ */
 public final class BootScript {
     /** The file in the state directory into which that unit copies the boot ID. */
     public static final String MARK = "access-boot";
@@ -26,16 +32,13 @@ public final class BootScript {
 
     /** Input for {@code nft -f}. Its table has the name of the agent's table, so the agent replaces it. */
     public static String of(Config config, List<Prefix> subnets) {
-        List<String> rules = new ArrayList<>(
-                List.of("ct direction reply accept", "ct state related accept", "iifname \"lo\" accept"));
-        String drop = " counter name \"" + AccessLayout.COUNTER + "\" drop";
-        config.bridge().ifPresent(bridge -> {
-            rules.add("iifname \"" + bridge + "\" accept");
-            // A runtime keeps its containers in a former subnet of this host.
-            config.overlay()
-                    .forEach(overlay -> rules.add(to(overlay) + " fib daddr oifname \"" + bridge + "\"" + drop));
-        });
-        subnets.forEach(subnet -> rules.add(to(subnet) + drop));
+        List<String> rules = new ArrayList<>(List.of(AccessLayout.REPLIES.words() + " accept"));
+        AccessLayout.exempt(config).forEach(packets -> rules.add(packets.words() + " accept"));
+        for (Family family : Family.values()) {
+            AccessLayout.forWorkloads(config, subnets, family)
+                    .forEach(packets ->
+                            rules.add(packets.words() + " counter name \"" + AccessLayout.COUNTER + "\" drop"));
+        }
         return """
         # onlink access-nft 1
         table inet %1$s
@@ -53,10 +56,6 @@ public final class BootScript {
                         AccessLayout.ARRIVING.priority(),
                         String.join("\n    ", rules),
                         CHAIN);
-    }
-
-    private static String to(Prefix prefix) {
-        return (prefix.family() == Family.IPV4 ? "ip" : "ip6") + " daddr " + prefix;
     }
 
     /** A note if this agent needs the unit, and the unit has not run since the boot. Kubernetes needs no unit. */
