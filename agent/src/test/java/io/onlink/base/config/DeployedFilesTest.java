@@ -11,6 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -130,5 +133,27 @@ class DeployedFilesTest {
             }
         }
         return settings;
+    }
+
+    @Test
+    void unitForContainersHasTheLintedScript() throws IOException {
+        Path unit = DEPLOY.resolve("onlink-access@.service");
+        String lines = Files.readAllLines(DEPLOY.resolve("onlink-access.sh")).stream()
+                .map(line -> "StandardInputText=" + line.replace("\\", "\\\\").replace("%", "%%") + "\n")
+                .collect(Collectors.joining());
+        String text = Files.readString(unit).replaceFirst("(StandardInputText=.*\n)+", Matcher.quoteReplacement(lines));
+        if (System.getProperty("update.docs") != null) {
+            Files.writeString(unit, text);
+        }
+        assertThat(unit).content(UTF_8).contains(lines).isEqualTo(text);
+    }
+
+    @Test
+    void noUnitHasAnInlineScript() throws IOException {
+        try (Stream<Path> files = Files.walk(DEPLOY)) {
+            assertThat(files.filter(file -> file.toString().endsWith(".service")))
+                    .isNotEmpty()
+                    .allSatisfy(unit -> assertThat(unit).content(UTF_8).doesNotContainPattern("sh -\\w*c"));
+        }
     }
 }

@@ -4,18 +4,22 @@ import static io.onlink.feature.access.Policies.config;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.Commands;
 import io.onlink.base.config.Config;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.host.preflight.BootSettings;
 import io.onlink.linux.Namespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("netns")
 class BootScriptTest {
@@ -26,7 +30,40 @@ class BootScriptTest {
 
     private void boot() throws Exception {
         BootSettings.keep(config("allow=web-*:all"), Policies.SUBNETS, StateDirectory.of(state));
-        run("nft -f " + state.resolve("access-nft"));
+        assertThat(unit().status()).isZero();
+    }
+
+    /** Runs the script of the unit as at a boot, when no target is active. */
+    private Commands.Result unit() {
+        return Commands.run(
+                Commands.builder(
+                        "env", "STATE=" + state, "sh", "-c", "systemctl() { false; }; . ../deploy/onlink-access.sh"),
+                "",
+                Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flush ruleset", "table inet onlink-access; flush ruleset", "include \"/dev/null\""})
+    void unitRefusesOtherLines(String line) throws Exception {
+        Files.writeString(state.resolve("access-nft"), line + "\n");
+        Namespace.inside(() -> {
+            run("nft add table inet firewall");
+            assertThat(unit().errors()).contains("no agent writes");
+            assertThat(run("nft list tables")).contains("firewall");
+        });
+    }
+
+    @Test
+    void unitLoadsTheFileOfTheLastReleaseButNoLinkToIt() throws Exception {
+        Path released = Path.of("src/test/resources/state-99ede2ba/access-nft").toAbsolutePath();
+        Path file = Files.createSymbolicLink(state.resolve("access-nft"), released);
+        Namespace.inside(() -> {
+            assertThat(unit().errors()).contains("symbolic links");
+            assertThat(run("nft list tables")).isEmpty();
+            Files.copy(released, file, StandardCopyOption.REPLACE_EXISTING);
+            assertThat(unit().status()).isZero();
+            assertThat(run("nft list tables")).contains("onlink-access");
+        });
     }
 
     @ParameterizedTest
