@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -348,6 +349,46 @@ class ArchitectureTest {
         assertThat(users(target -> target.getFullName().matches(reads)))
                 .containsExactly(
                         "Cluster", "Encryption", "History", "KeyReloader", "PassMetrics", "Roster", "Rotations");
+    }
+
+    @Test
+    void onlyTheClientKnowsTheAgentsPages() throws IOException {
+        assertThat(sourcesWith("cli", "/v1/|\"/(livez|readyz|metrics)")).containsExactly("AgentClient");
+        assertThat(users(target -> fileOf(target.getOwner()).equals("ControlClient")))
+                .containsExactly("AgentClient", "CdsWarmup", "ControlClient");
+    }
+
+    /** An undo script reaches a shell later. The arguments of these classes are settings and other parsed values. */
+    @Test
+    void noAnswerOfTheAgentReachesAShell() throws IOException {
+        assertThat(users(target -> target.getFullName().matches(".*\\.(Programs\\.shell|Undo\\.note)\\(.*")))
+                .containsExactly("DockerNetwork", "DoctorChecks", "Firewalld", "PodmanNetwork", "Service", "Ufw")
+                .doesNotContainAnyElementsOf(
+                        users(target -> target.getFullName().startsWith("io.onlink.cli.client."))
+                                .toList());
+        assertThat(users(target -> target.getFullName().matches("java\\.lang\\.(ProcessBuilder\\.|Runtime\\.exec).*")))
+                .containsExactly("Programs");
+        assertThat(sourcesWith("", "\\(\\s*\"(/\\w+/)*((ba|da)?sh|rm|install)\","))
+                .containsExactly("Programs", "Undo");
+    }
+
+    /** AgentCommands reads the text only to remove its colours. */
+    @Test
+    void textForPeopleIsOnlyPrinted() {
+        assertThat(users(target -> target.getFullName().endsWith(".Printout.text()")))
+                .containsExactly("AgentCommands");
+    }
+
+    private static List<String> sourcesWith(String folder, String pattern) throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/onlink", folder))) {
+            return files.filter(Files::isRegularFile)
+                    .filter(file -> Pattern.compile(pattern)
+                            .matcher(String.join("\n", lines(file)))
+                            .find())
+                    .map(file -> file.getFileName().toString().replace(".java", ""))
+                    .sorted()
+                    .toList();
+        }
     }
 
     /** The source files that call such a method or constructor, in alphabetical order. */

@@ -165,7 +165,7 @@ final class CommandTable {
                         $ onlink status --watch
                         $ onlink status --check --json
                         $ onlink status b"""),
-                new Command("members", SEE, PAGE, call -> AgentCommands.show(call, ""), """
+                new Command("members", SEE, PAGE, AgentCommands::members, """
                 Show all hosts of the mesh, each with its worst problem.
                 Also names settings and keys that differ, and says whether encrypt: require is safe.
                 $ onlink members"""),
@@ -201,7 +201,7 @@ final class CommandTable {
                         $ onlink explain b
                         $ onlink explain 10.42.2.7
                         $ onlink explain 10.42.1.2:5432 --from web-1"""),
-                new Command("history", SEE, PAGE, call -> AgentCommands.show(call, ""), """
+                new Command("history", SEE, PAGE, AgentCommands::history, """
                         Show recent changes and their causes.
                         $ onlink history --json"""),
                 new Command("report", SEE, PLACE, ReportCommand::run, """
@@ -294,7 +294,7 @@ final class CommandTable {
                         Choose another subnet, if another host has this one's.
                         Needs subnet: auto. This host's workloads then need new addresses.
                         $ onlink renumber"""),
-                new Command("rekey", RARE, PLACE, AgentCommands::request, """
+                new Command("rekey", RARE, PLACE, AgentCommands::rekey, """
                         Replace this host's IPsec keys now. Does not change the mesh key.
                         No packet is lost, and no host is expelled. To change the mesh key, run 'onlink key rotate'.
                         $ onlink rekey"""),
@@ -305,7 +305,7 @@ final class CommandTable {
                         Remove what a stopped agent left on this host.
                         $ onlink leave; onlink cleanup"""),
                 new Command("names", Help.FOR_UNITS, PLACE, HostCommands::names, """
-                        Update the names in /etc/hosts and in dnsmasq. The service runs it.
+                        Update /etc/hosts, dnsmasq and Podman's network. The service runs it.
                         Without systemd, run it regularly as root. To turn names on: onlink set names=true
                         $ onlink names"""),
                 new Command("bridge", Help.FOR_UNITS, ALL, HostCommands::bridge, """

@@ -18,7 +18,6 @@ import io.onlink.feature.access.Denial;
 import io.onlink.feature.access.Flow;
 import io.onlink.feature.access.Senders;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +29,7 @@ import java.util.regex.Pattern;
 public record AccessPage(Config config, NodeStatus status) {
     private static final Pattern QUESTION = Pattern.compile("(?:\\[(.+)]|([^:]+)):([^: ]+) (\\S+)");
 
-    /** The page for the two words of the command. */
-    public static String path(String target, String from, boolean json) {
-        return "/v1/access" + (json ? ".json/" : "/") + URLEncoder.encode(target + " " + from, StandardCharsets.UTF_8);
-    }
-
+    /** {@code question} has the two words of the command with a space between them, URL-encoded. */
     Response response(String question, boolean json) {
         try {
             Map<String, Object> facts = facts(flow(URLDecoder.decode(question, StandardCharsets.UTF_8)));
@@ -65,7 +60,7 @@ public record AccessPage(Config config, NodeStatus status) {
 
     /** A peer sends from its tunnel address. This host's name means the address that {@code onlink ip} prints. */
     private List<Ip> addresses(String word) {
-        if (word.matches("[0-9]+\\.[0-9.]*|.*[:/].*")) {
+        if (Ip.isMeant(word)) {
             return List.of(Ip.parse(word));
         } else if (status.isSelf(word)) {
             return status.self().subnets().stream()

@@ -408,8 +408,7 @@ public final class ControlApi implements AutoCloseable {
                 forUsers.bindUnix(config.location().usersSocket());
             }
         } catch (IOException e) {
-            now.add(Code.HTTP_PORT.note(
-                    "only root can ask this agent: " + IoErrors.text(e).split(";", 2)[0]));
+            now.add(Code.HTTP_PORT.note("only root can ask this agent: " + IoErrors.text(e)));
         }
         try {
             if (config.http().isPresent()) {

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What {@code onlink invite} needs to know: the settings that all hosts of the mesh share, as {@code KEY=VALUE} lines. */
+/**
+ * Tells {@code onlink invite} what a new host needs: seeds that are alive now, and the settings that all hosts share. Only the
+ * running agent knows both. Each line has the form {@code KEY=VALUE}.
+ */
 public final class InvitationPage {
     /** Enough to join while three of them are down. */
     private static final int MAX_SEEDS = 4;
@@ -41,6 +44,13 @@ public final class InvitationPage {
         }
         config.authority().ifPresent(file -> add(lines, Setting.AUTHORITY, file));
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    }
+
+    /** Whether an invitation can have this setting of the inviting host. */
+    public static boolean passesOn(Setting setting) {
+        return Stream.of(Scope.INVITED, Scope.INVITED_AS_EXTRA, Scope.INVITED_IF_FALSE)
+                        .anyMatch(setting::is)
+                || List.of(Setting.SEED, Setting.SUBNET, Setting.HTTP).contains(setting);
     }
 
     /** The settings that an invitation passes on, without seeds and files. */

@@ -306,7 +306,7 @@ public final class MeshApi implements Subsystem {
         String text = UNSAFE.matcher(new String(body, StandardCharsets.UTF_8)).replaceAll("?");
         return page == Page.STATUS_JSON
                 ? Response.json(text)
-                : Response.lines(page == Page.VERDICT && !text.equals("ok\n") ? 409 : 200, text);
+                : Response.lines(page == Page.VERDICT && !text.equals(StatusPage.HEALTHY + "\n") ? 409 : 200, text);
     }
 
     @Override

@@ -39,6 +39,9 @@ public final class StatusPage {
     /** More causes of one kind are shown as the first and a number. */
     private static final int MAX_ALIKE = 3;
 
+    /** The verdict without a problem. It is part of the protocol, because the agents of other hosts compare it. */
+    static final String HEALTHY = "ok";
+
     private StatusPage() {}
 
     /** The verdict, the causes and then all facts. */
@@ -91,7 +94,7 @@ public final class StatusPage {
 
     /** "ok", or such as "2 problems". */
     static String verdict(NodeStatus status) {
-        return status.errors() == 0 ? "ok" : count(status.errors(), "problem");
+        return status.errors() == 0 ? HEALTHY : count(status.errors(), "problem");
     }
 
     /** Who this host is, whom it reaches, and whether traffic is encrypted. */

@@ -120,16 +120,6 @@ class OnlinkCommandTest {
     }
 
     @Test
-    void networkAsksTheAgent() throws Exception {
-        try (OneAnswer agent = new OneAnswer(directory, "HTTP/1.1 200 OK\r\n\r\ndocker network create\n")) {
-            assertThat(run("network", "docker-27", "--run-dir", directory.toString()))
-                    .isZero();
-            assertThat(agent.request()).startsWith("GET /v1/network/docker-27 ");
-        }
-        assertThat(printed(out)).isEqualTo("docker network create\n");
-    }
-
-    @Test
     void unknownRuntimeListsTheKnownOnes() {
         assertThat(run("network", "lxd")).isEqualTo(78);
         assertThat(printed(out)).isEmpty();
@@ -579,5 +569,13 @@ class OnlinkCommandTest {
 
     private static String printed(ByteArrayOutputStream bytes) {
         return bytes.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void explainTakesANumberAsAName() throws Exception {
+        try (OneAnswer agent = new OneAnswer(directory, answers("200", "page"))) {
+            assertThat(run("explain", "101", "--run-dir=" + directory)).isZero();
+            assertThat(agent.pages()).containsExactly("/v1/explain/101");
+        }
     }
 }

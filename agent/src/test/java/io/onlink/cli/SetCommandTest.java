@@ -8,6 +8,7 @@ import io.onlink.base.config.Setting;
 import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Streams;
+import io.onlink.cli.client.Answers;
 import io.onlink.cli.setup.Rollout;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.ListFile;
@@ -172,12 +173,14 @@ class SetCommandTest {
                         root.subcommand("set").orElseThrow(), List.of(), Map.of("SUDO_USER", "admin"), streams),
                 config);
 
-        rollout.print(rollout.meshWide(Stream.of(Setting.ENCRYPT, Setting.HTTP, Setting.NODE_NAME)), """
+        rollout.print(
+                rollout.meshWide(Stream.of(Setting.ENCRYPT, Setting.HTTP, Setting.NODE_NAME)),
+                """
                 -oProxyCommand\t192.0.2.2\tencrypt=$(reboot)\tnames=false
                 c\t192.0.2.3\tencrypt=prefer\tnames=false
                 d\t192.0.2.4\tencrypt=off
                 e
-                """);
+                """.lines().map(Answers.OtherHost::parse).toList());
 
         assertThat(printed())
                 .contains("the version on d lacks", "the settings of e are not known")

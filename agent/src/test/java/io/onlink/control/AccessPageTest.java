@@ -10,6 +10,8 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.feature.access.Policies;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +40,7 @@ class AccessPageTest {
                 new NodeStatus.Self("db-1", Ipv4.parse("192.0.2.1"), Policies.SUBNETS, "test", "off"), false);
         status.view(new PeerView(PEERS, List.of()), true, Map.of());
         Response response = new AccessPage(config("allow=ops:all,web-*:tcp/5432@db-* access=" + mode), status.build())
-                .response(AccessPage.path(target, from, false).substring("/v1/access/".length()), false);
+                .response(URLEncoder.encode(target + " " + from, StandardCharsets.UTF_8), false);
         assertThat(response.status()).isEqualTo(code);
         assertThat(response.body().replaceAll("\\s+", " ")).contains(text);
     }

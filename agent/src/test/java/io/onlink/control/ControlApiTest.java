@@ -7,7 +7,7 @@ import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Version;
 import io.onlink.base.http.Response;
 import io.onlink.base.thread.Resources;
-import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.client.ControlClient;
 import io.onlink.core.loop.EventQueue;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;

@@ -10,20 +10,22 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Json;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.PodmanNetwork;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Service;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Code;
@@ -34,6 +36,7 @@ import io.onlink.feature.kubernetes.Preparation;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.host.preflight.BootSettings;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.EarlyAccess;
@@ -58,7 +61,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** The short commands that need no running agent. */
+/**
+ * The short commands that work on this host itself, such as {@code cleanup}, {@code config} and those that the systemd units run.
+ */
 public final class HostCommands {
     /** How long {@code onlink cleanup} waits for an agent that was just stopped. */
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
@@ -87,13 +92,19 @@ public final class HostCommands {
     }
 
     public static int names(Invocation call) throws ConfigException, ExitException {
-        AgentCommands agent = AgentCommands.of(call);
-        ControlClient.Reply dns = agent.ask("GET", "/v1/dns");
-        if (dns.status() == AgentCommands.OK && agent.hasDefaultPlace() && Service.isInstalled()) {
-            ResolverService.apply(
-                    ResolverFiles.parse(dns.body()), call.streams().err());
+        AgentClient agent = AgentLookup.find(call);
+        Optional<ResolverFiles> dns = agent.resolverFiles();
+        if (dns.isPresent() && agent.location().isDefault() && Service.isInstalled()) {
+            ResolverService.apply(dns.get(), call.streams().err());
         }
-        writeNames(agent.get("/v1/names").lines().toList());
+        if (agent.location().isDefault() && PodmanNetwork.isMaintained()) {
+            try {
+                PodmanNetwork.connect(agent.network(ContainerRuntime.PODMAN), agent.location());
+            } catch (ExitException e) {
+                call.streams().err().println("onlink: warning: Podman's network stays as it is: " + e.text());
+            }
+        }
+        writeNames(agent.names());
         return 0;
     }
 
@@ -136,7 +147,7 @@ public final class HostCommands {
         config.seeds().stream()
                 .flatMap(seed -> seed.warning().stream())
                 .forEach(text -> call.streams().err().println("onlink: warning: " + text));
-        List<String> cutOff = config.encrypt() == Config.Encrypt.REQUIRE ? unencryptedPeers(call, config) : List.of();
+        List<String> cutOff = config.encrypt() == Config.Encrypt.REQUIRE ? unencryptedPeers(config) : List.of();
         if (!cutOff.isEmpty()) {
             call.streams()
                     .err()
@@ -147,13 +158,12 @@ public final class HostCommands {
     }
 
     /** The stored peers without ESP, unless WireGuard encrypts now and will go on; and those with which a running agent fails. */
-    private static List<String> unencryptedPeers(Invocation call, Config config) {
-        AgentCommands agent = new AgentCommands(call, config.location());
-        Set<String> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
+    private static List<String> unencryptedPeers(Config config) {
+        AgentClient agent = AgentClient.at(config.location());
+        Set<NodeName> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
         Stream<String> off = PeerCacheFile.readIfAllowed(config.stateDir()).stream()
                 .filter(peer -> !peer.features().contains(Feature.ENCRYPT))
-                .filter(peer -> !(peer.features().contains(Feature.WIREGUARD)
-                        && encrypted.contains(peer.name().text())))
+                .filter(peer -> !(peer.features().contains(Feature.WIREGUARD) && encrypted.contains(peer.name())))
                 .map(peer -> peer.name().text());
         Stream<String> failing = agent.problems().stream()
                 .filter(problem -> problem.code() == Code.NOT_ENCRYPTED)
@@ -197,8 +207,9 @@ public final class HostCommands {
                 HostFiles.delete(file);
             }
             // An agent with another run directory may share the disk with the service.
-            if (agent.runDir().toString().equals(Setting.RUN_DIR.defaultText())) {
+            if (agent.isDefault()) {
                 ResolverService.remove();
+                HostFiles.delete(Path.of("/run/onlink-subnet.env"));
                 writeNames(List.of());
             } else {
                 OwnedTable.remove(TableNames.DNS);

@@ -2,6 +2,7 @@ package io.onlink.cli.admin;
 
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.InputText;
+import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
@@ -9,10 +10,11 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.Answers;
+import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
 import io.onlink.core.mesh.Placeholder;
@@ -50,33 +52,31 @@ public final class InviteCommand {
                 String.join(" ", call.values(Options.NEW_LAN)).strip().replaceAll("[\\s,]+", ","));
         host.values().removeIf(String::isEmpty);
 
-        List<String> settings = new ArrayList<>();
+        AgentClient agent = AgentLookup.exact(call);
+        Answers.Offer offer = agent.offer();
+        List<String> settings = new ArrayList<>(offer.settings());
+        List<String> witnesses = offer.witnesses().stream().map(Seed::toString).toList();
         Map<Setting, String> files = new EnumMap<>(Setting.class);
         List<String> retired = List.of();
-        String mesh = askForMesh(call);
-        Inviter inviter = Inviter.ask(call);
-        for (String line : mesh.lines().toList()) {
-            Optional<Setting> file = Invitation.file(line);
-            if (file.equals(Optional.of(Setting.KEY_FILE))) {
-                HostKeys keys = HostKeys.read(Path.of(line.substring(line.indexOf('=') + 1)), inviter.stateDir);
+        for (Map.Entry<Setting, Path> file : offer.files().entrySet()) {
+            if (file.getKey() == Setting.KEY_FILE) {
+                HostKeys keys = HostKeys.read(file.getValue(), offer.stateDir());
                 files.put(Setting.KEY_FILE, keys.current().text());
                 // A terminal takes lines of 4,095 characters.
                 retired = keys.retired()
                         .subList(
                                 Math.max(0, keys.retired().size() - MAX_RETIRED),
                                 keys.retired().size());
-            } else if (file.isPresent()) {
-                files.put(file.get(), HostFiles.read(Path.of(line.substring(line.indexOf('=') + 1))));
             } else {
-                settings.add(line);
+                files.put(Setting.AUTHORITY, publicKeys(file.getValue()));
             }
         }
-        Invitation.Extras extras = new Invitation.Extras(retired, inviter.witnesses, Optional.empty(), "");
+        Invitation.Extras extras = new Invitation.Extras(retired, witnesses, Optional.empty(), "");
         if (!authority.isEmpty()) {
             NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
             extras = new Invitation.Extras(
                     retired,
-                    inviter.witnesses,
+                    witnesses,
                     Optional.of(key),
                     grant(Path.of(authority), host, settings, files, Optional.of(key.key())));
             // Only a host with version 0.2.0 uses this one.
@@ -92,7 +92,7 @@ public final class InviteCommand {
                 settings.add(setting.key() + "=" + one);
             }
         });
-        warnOfFirewall(call);
+        warnOfFirewall(agent, call);
         call.out().println("# This is as secret as the mesh key: whoever has it can join the mesh.");
         if (extras.nodeKey().isPresent()) {
             call.out()
@@ -104,38 +104,22 @@ public final class InviteCommand {
         return call.written(0);
     }
 
-    /** Asks the agent for {@code KEY=VALUE} lines with the settings that all hosts share, and the paths of its files. */
-    private static String askForMesh(Invocation call) throws ConfigException, ExitException {
-        ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/mesh");
-        if (reply.status() != AgentCommands.OK) {
-            throw ExitException.unavailable(AgentCommands.refusal(reply));
-        }
-        return reply.body();
-    }
-
-    private record Inviter(List<String> witnesses, Path stateDir) {
-        /** An agent of version 0.2.0 has no such page, and no keys in its state directory. */
-        static Inviter ask(Invocation call) throws ConfigException, ExitException {
-            ControlClient.Reply reply = new AgentCommands(call, call.location()).ask("GET", "/v1/invite");
-            String[] parts = reply.body().split("\n", 2);
-            return reply.status() == AgentCommands.OK && parts.length == 2
-                    ? new Inviter(
-                            Stream.of(parts[0].split(" "))
-                                    .filter(one -> !one.isEmpty())
-                                    .toList(),
-                            Path.of(parts[1]))
-                    : new Inviter(List.of(), call.location().stateDir());
+    /** The agent has named the file, so nothing but public keys may get from it into the invitation. */
+    private static String publicKeys(Path file) throws ExitException {
+        try {
+            return Authority.parse(HostFiles.read(file)).pem();
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(file + " " + e.getMessage());
         }
     }
 
     /** The new host could only say that this one does not answer. */
-    private static void warnOfFirewall(Invocation call) throws ConfigException {
-        new AgentCommands(call, call.location())
-                .problems().stream()
-                        .filter(problem -> problem.code() == Code.FIREWALL_GOSSIP)
-                        .limit(1)
-                        .forEach(problem ->
-                                call.streams().err().println("onlink: warning: on the host that invites, " + problem));
+    private static void warnOfFirewall(AgentClient agent, Invocation call) {
+        agent.problems().stream()
+                .filter(problem -> problem.code() == Code.FIREWALL_GOSSIP)
+                .limit(1)
+                .forEach(problem ->
+                        call.streams().err().println("onlink: warning: on the host that invites, " + problem));
     }
 
     /** A grant for the new host. Without a subnet of its own it may have any in the overlay. */

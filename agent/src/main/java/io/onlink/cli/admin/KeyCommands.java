@@ -5,12 +5,13 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Interruption;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.KeyJob;
+import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
 import io.onlink.core.mesh.NodeName;
@@ -23,19 +24,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
 /** {@code onlink key}, {@code remove} and {@code forget}. The agent does the work; this process asks the operator and signs for the authority. */
 public final class KeyCommands {
     private static final Duration POLL = Duration.ofMillis(50);
-    private static final int RUNNING = 202;
 
     private final Invocation call;
-    private final AgentCommands agent;
+    private final AgentClient agent;
     private final Optional<AuthorityKey> authority;
 
     /** A job of the agent that has ended, perhaps with a statement of what is to happen next. */
-    private record Job(String id, Optional<String> statement, String error) {
+    private record Job(UUID id, Optional<String> statement, String error) {
         Job orThrow() throws ExitException {
             if (!error.isEmpty()) {
                 throw new ExitException(1, error);
@@ -46,7 +47,7 @@ public final class KeyCommands {
 
     private KeyCommands(Invocation call) throws ConfigException, ExitException {
         this.call = call;
-        this.agent = new AgentCommands(call, call.location());
+        this.agent = AgentLookup.exact(call);
         this.authority = call.values(Options.APPROVER).isEmpty()
                 ? Optional.empty()
                 : Optional.of(authority(Path.of(call.value(Options.APPROVER, ""))));
@@ -64,13 +65,13 @@ public final class KeyCommands {
     }
 
     public static int list(Invocation call) throws ConfigException, ExitException {
-        var unused = new KeyCommands(call).run("list/" + (call.wantsJson() ? "json" : "text"));
+        var unused = new KeyCommands(call).run(KeyJob.list(call.wantsJson()));
         return call.written(0);
     }
 
     public static int rotate(Invocation call) throws ConfigException, ExitException {
         KeyCommands commands = new KeyCommands(call);
-        commands.carryOut(commands.plan("plan/" + (call.has(Options.FORCE) ? "force/" : "rotate/") + commands.signs()));
+        commands.carryOut(commands.plan(KeyJob.planRotation(call.has(Options.FORCE), commands.signs())));
         return call.written(0);
     }
 
@@ -81,11 +82,12 @@ public final class KeyCommands {
         } catch (IllegalArgumentException e) {
             throw ExitException.config("remove: give the name of a host; " + e.getMessage());
         }
-        String then = call.has(Options.KEEP_KEY) ? "keep" : call.has(Options.FORCE) ? "force" : "rotate";
+        boolean keepKey = call.has(Options.KEEP_KEY);
+        boolean force = call.has(Options.FORCE);
         boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
-        String approval = commands.approve(commands.run("describe/" + name + "/" + commands.signs()));
-        Job removal = commands.plan("remove/" + name + "/" + then + "/" + approval);
+        String approval = commands.approve(commands.run(KeyJob.planRemoval(name, commands.signs())));
+        Job removal = commands.plan(KeyJob.remove(name, keepKey, force, approval));
         if (removal.statement.isPresent()) {
             if (!yes && !commands.confirm("Give the new key to the hosts in the table?")) {
                 throw new ExitException(
@@ -101,7 +103,7 @@ public final class KeyCommands {
     public static int forget(Invocation call) throws ConfigException, ExitException {
         boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
-        Job listed = commands.run("gone/" + commands.signs());
+        Job listed = commands.run(KeyJob.planForgetting(commands.signs()));
         if (listed.statement.isPresent()) {
             if (!yes && !commands.confirm("Forget these hosts?")) {
                 throw new ExitException(1, "nothing was changed; to forget these hosts, confirm or add --yes");
@@ -112,16 +114,16 @@ public final class KeyCommands {
     }
 
     private void forget(Job listed) throws ExitException {
-        var unused = run("forget/" + listed.id + "/" + approve(listed));
+        var unused = run(KeyJob.forget(listed.id, approve(listed)));
     }
 
     /** Runs a job that plans a rotation. If hosts that are gone stop it, the person at the terminal can go on without them. */
-    private Job plan(String request) throws ExitException {
+    private Job plan(KeyJob request) throws ExitException {
         Job job = attempt(request);
         if (job.statement.equals(Optional.of(Transcript.HOSTS_ARE_GONE))
                 && call.streams().terminal()
                 && !call.has(Options.YES)) {
-            Job listed = run("gone/" + signs());
+            Job listed = run(KeyJob.planForgetting(signs()));
             if (listed.statement.isPresent() && confirm("Forget these hosts, and go on without them?")) {
                 forget(listed);
                 return run(request);
@@ -150,8 +152,8 @@ public final class KeyCommands {
         return call.written(0);
     }
 
-    private String signs() {
-        return authority.isPresent() ? "signed" : KnownNode.NONE;
+    private boolean signs() {
+        return authority.isPresent();
     }
 
     private String approve(Job job) {
@@ -161,41 +163,30 @@ public final class KeyCommands {
     private void carryOut(Job plan) throws ExitException {
         Interruption interruption = new Interruption(call.streams().err());
         try (interruption) {
-            var unused = run("rotate/" + plan.id + "/" + approve(plan));
+            var unused = run(KeyJob.rotate(plan.id, approve(plan)));
         }
     }
 
-    private Job run(String request) throws ExitException {
+    private Job run(KeyJob request) throws ExitException {
         return attempt(request).orThrow();
     }
 
     /** Starts a job, and prints its output until it ends. */
-    private Job attempt(String request) throws ExitException {
-        String id = accepted(agent.ask("POST", "/v1/keys/" + request)).body().strip();
+    private Job attempt(KeyJob request) throws ExitException {
+        UUID id = agent.start(request);
         List<String> errors = new ArrayList<>();
         Optional<String> statement = Optional.empty();
         int position = 0;
-        ControlClient.Reply reply;
+        KeyJob.News news;
         do {
             LockSupport.parkNanos(POLL.toNanos());
-            reply = accepted(agent.ask("GET", "/v1/job/" + id + "/" + position));
-            for (String line : reply.body().lines().toList()) {
-                position++;
-                switch (line.charAt(0)) {
-                    case Transcript.ERROR -> errors.add(line.substring(1));
-                    case Transcript.STATEMENT -> statement = Optional.of(line.substring(1));
-                    default -> call.out().println(line.substring(1));
-                }
-            }
+            news = agent.news(request, id, position);
+            position += news.lines();
+            errors.addAll(news.errors());
+            statement = statement.or(news::statement);
+            news.output().forEach(call.out()::println);
             call.out().flush();
-        } while (reply.status() == RUNNING);
+        } while (!news.ended());
         return new Job(id, statement, String.join("\n", errors));
-    }
-
-    private static ControlClient.Reply accepted(ControlClient.Reply reply) throws ExitException {
-        if (reply.status() != AgentCommands.OK && reply.status() != RUNNING) {
-            throw new ExitException(1, AgentCommands.refusal(reply));
-        }
-        return reply;
     }
 }

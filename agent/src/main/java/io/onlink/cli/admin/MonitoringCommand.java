@@ -5,10 +5,10 @@ import io.onlink.base.error.ExitException;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.Answers;
+import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.Compose;
 import io.onlink.cli.system.HostFiles;
-import io.onlink.cli.system.Programs;
 import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,9 +52,8 @@ public final class MonitoringCommand {
         Path directory = Path.of(given);
         boolean isNew = !Files.exists(directory.resolve("compose.yaml"));
         boolean yes = call.has(Options.YES);
-        List<String> lines =
-                AgentCommands.of(call).get("/v1/monitoring").lines().toList();
-        Map<String, String> files = files(lines.get(0));
+        Answers.Targets targets = AgentLookup.find(call).targets();
+        Map<String, String> files = files(targets.url());
         List<String> different = files.entrySet().stream()
                 .filter(file -> differs(directory.resolve(file.getKey()), file.getValue()))
                 .map(Map.Entry::getKey)
@@ -76,10 +75,10 @@ public final class MonitoringCommand {
                             .println("onlink: warning: another program uses port " + port
                                     + " of this host; stop it, or start the directory on another machine"));
         }
-        lines.stream().skip(1).forEach(line -> call.streams().err().println("onlink: warning: " + line));
-        call.out().println("wrote " + directory + "; Prometheus gets the hosts from " + lines.get(0));
+        targets.warnings().forEach(line -> call.streams().err().println("onlink: warning: " + line));
+        call.out().println("wrote " + directory + "; Prometheus gets the hosts from " + targets.url());
         call.out().println("If this host leaves the mesh or changes its address, write the directory again.");
-        Optional<String> compose = Compose.command(Programs::shell);
+        Optional<String> compose = Compose.command();
         if (call.isInImage()) {
             call.out()
                     .println("Copy the directory to the host, and start its compose.yaml there as the project "

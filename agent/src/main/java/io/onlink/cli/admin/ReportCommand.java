@@ -9,6 +9,7 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.Service;
 import io.onlink.linux.model.KernelException;
@@ -19,6 +20,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** {@code onlink report}: prints what a bug report needs. A part that fails prints its error, and the next part follows. */
 public final class ReportCommand {
@@ -37,26 +39,29 @@ public final class ReportCommand {
                 "versions",
                 Version.read() + "\nJava " + Runtime.version() + "\nLinux " + System.getProperty("os.version") + " "
                         + System.getProperty("os.arch") + "\n"
-                        + Programs.shell(". /etc/os-release && echo \"$PRETTY_NAME\"")
-                                .output());
+                        + Programs.run("sed", "-n", "s/^PRETTY_NAME=//p", "/etc/os-release")
+                                .output()
+                                .replace("\"", ""));
         print(call, "settings of the running agent", output(call, inner -> {
-            inner.out().print(AgentCommands.of(inner).get("/v1/settings"));
+            AgentLookup.find(inner).settingsAsText().print(inner.out());
             return 0;
         }));
         print(call, "onlink config", output(call, Outcome.of(HostCommands::config)));
         print(call, "onlink status", output(call, AgentCommands::status));
         print(call, "onlink doctor", output(call, HostCommands::doctor));
-        print(call, "onlink history", output(call, inner -> {
-            inner.out().print(AgentCommands.of(inner).get("/v1/history"));
-            return 0;
-        }));
+        print(call, "onlink history", output(call, AgentCommands::history));
         print(call, "Onlink's routes", output(call, ReportCommand::routes));
         print(
                 call,
                 "addresses, rules and routes",
-                Programs.shell(
-                                "ip -br address && ip rule && ip route show table all | grep -Ev 'table local|proto (114|onlink)' | head -n 200")
-                        .output());
+                Programs.run("ip", "-br", "address").output() + "\n"
+                        + Programs.run("ip", "rule").output() + "\n"
+                        + Programs.run("ip", "route", "show", "table", "all")
+                                .output()
+                                .lines()
+                                .filter(line -> !line.matches(".*(table local|proto (114|onlink)).*"))
+                                .limit(200)
+                                .collect(Collectors.joining("\n")));
         Programs.Result log = Programs.run(
                 "journalctl", "--unit=" + Service.NAME + "*", "--lines=200", "--no-pager", "--no-hostname");
         print(

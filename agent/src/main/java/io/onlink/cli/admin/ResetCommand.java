@@ -6,10 +6,10 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Programs;
@@ -18,7 +18,6 @@ import io.onlink.cli.system.Undo;
 import io.onlink.core.state.StateFile;
 import io.onlink.feature.access.BootScript;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,7 +58,8 @@ public final class ResetCommand {
             throw new ExitException(
                     1, "nothing was changed; to leave the mesh and delete this host's settings and key, add --yes");
         }
-        leave(agent, call.out());
+        // If an agent runs but does not answer, the cleanup says so.
+        AgentClient.at(agent).leaveIfRunning().ifPresent(answer -> answer.print(call.out()));
         boolean isDefault = settings.file().equals(ConfigReader.DEFAULT_FILE);
         if (isDefault && Service.isInstalled()) {
             Programs.run("systemctl", "disable", "--now", Service.NAME).orThrow("stop the service");
@@ -119,16 +119,6 @@ public final class ResetCommand {
                     || HostFiles.read(settings.file()).contains(": " + file + "\n");
         } catch (ExitException e) {
             return false;
-        }
-    }
-
-    private static void leave(AgentLocation agent, PrintStream out) {
-        try {
-            out.println(new ControlClient(agent.socket())
-                    .request("POST", "/v1/leave")
-                    .body()
-                    .strip());
-        } catch (IOException e) { // No agent runs. If one only does not answer, the cleanup says so.
         }
     }
 }

@@ -1,4 +1,4 @@
-/** One run of a command: its options, its streams, and its connection to the agent. */
+/** One run of a command: its options and its streams. */
 @NullMarked
 package io.onlink.cli.call;
 

@@ -3,7 +3,7 @@ package io.onlink.cli.query;
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ip;
-import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.system.Service;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
@@ -33,14 +33,14 @@ public final class AgentWait {
     private static final int PING_MILLIS = 1000;
     private static final int MAX_CAUSES = 3;
 
-    private final ControlClient client;
+    private final AgentClient client;
     private final PrintStream out;
     private final Duration patience;
     private final Predicate<Duration> ended;
 
     /** {@code ended} tells whether an agent has failed that has not answered for that time. */
     public AgentWait(AgentLocation agent, PrintStream out, Duration patience, Predicate<Duration> ended) {
-        this.client = new ControlClient(agent.socket());
+        this.client = AgentClient.at(agent);
         this.out = out;
         this.patience = patience;
         this.ended = ended;
@@ -68,7 +68,7 @@ public final class AgentWait {
                 throw ExitException.unavailable("not connected; the agent keeps trying\n" + causes(now));
             }
             LockSupport.parkNanos(RETRY.toNanos());
-            Optional<Progress> next = ask();
+            Optional<Progress> next = client.progress();
             now = next.isPresent() ? next.get() : firstAnswer(start);
         }
         out.println(
@@ -78,9 +78,9 @@ public final class AgentWait {
     }
 
     /** Asks until there is no objection, or the time is over. Returns the last objections. */
-    public static List<String> untilNone(Supplier<List<String>> objections, Duration limit) {
+    public static <T> List<T> untilNone(Supplier<List<T>> objections, Duration limit) {
         long start = System.nanoTime();
-        List<String> last = objections.get();
+        List<T> last = objections.get();
         while (!last.isEmpty() && System.nanoTime() - start < limit.toNanos()) {
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
             last = objections.get();
@@ -92,7 +92,7 @@ public final class AgentWait {
         boolean told = false;
         long silentSince = System.nanoTime();
         while (true) {
-            Optional<Progress> progress = ask();
+            Optional<Progress> progress = client.progress();
             if (progress.isPresent()) {
                 return progress.get();
             }
@@ -129,28 +129,8 @@ public final class AgentWait {
         }
     }
 
-    private Optional<Progress> ask() throws ExitException {
-        try {
-            ControlClient.Reply reply = client.request("GET", "/v1/progress");
-            return Optional.of(Progress.decode(reply.body())
-                    .orElseThrow(() -> ExitException.unavailable(AgentCommands.refusal(reply))));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
     private String causes(Progress last) {
-        List<Problem> all;
-        try {
-            all = client.request("GET", "/v1/problems")
-                    .body()
-                    .lines()
-                    .flatMap(line -> Problem.decode(line).stream())
-                    .toList();
-        } catch (IOException e) {
-            all = List.of();
-        }
-        String causes = Problem.causesAmong(all).stream()
+        String causes = Problem.causesAmong(client.problems()).stream()
                 .limit(MAX_CAUSES)
                 .map(one -> (one.isNote() ? "note      " : "problem   ")
                         + one.text()

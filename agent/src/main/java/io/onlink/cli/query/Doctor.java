@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Json;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.HostChecks;
@@ -56,7 +57,9 @@ public final class Doctor {
             }
             Optional<List<Problem>> agent = askAgent(config, now.problems);
             if (agent.isEmpty()) {
-                now.checkPort();
+                if (!AgentClient.at(config.location()).isRunning()) {
+                    now.checkPort();
+                }
                 StoppedAgent.problem(config).ifPresent(now.problems::add);
                 now.unjudged("other hosts and the paths to them, because no agent of this version is running here");
             } else {
@@ -121,11 +124,9 @@ public final class Doctor {
                 here.stream().filter(one -> !one.isNote()).map(Problem::code).toList();
         long end = System.nanoTime() + HostChecks.PERIOD.plusSeconds(2).toNanos();
         while (true) {
-            Optional<List<Problem>> errors = DoctorChecks.ask(config, "/v1/problems")
-                    .filter(reply -> reply.status() == AgentCommands.OK)
-                    .map(reply -> reply.body()
-                            .lines()
-                            .flatMap(line -> Problem.decode(line).stream())
+            Optional<List<Problem>> errors = AgentClient.at(config.location())
+                    .problemsIfRunning()
+                    .map(problems -> problems.stream()
                             .filter(one -> (!one.isNote() || one.code() == Code.RETIRED_KEY)
                                     && !(one.code().isObstacle() && found.contains(one.code())))
                             .toList());

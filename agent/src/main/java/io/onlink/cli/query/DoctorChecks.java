@@ -8,7 +8,6 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Runtimes;
@@ -72,7 +71,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** One run of the checks of {@code onlink doctor}: those of the agent, for all peers, and those that it makes at its start. */
+/**
+ * Looks for what on this host blocks the mesh, such as a missing module or a firewall rule. {@code doctor}, {@code init}, {@code
+ * join} and {@code set} run these checks themselves, because no agent may run yet.
+ *
+ * <p>The repairs run as root, so they use only the problems that this class has found, and never those of the agent.
+ */
 public final class DoctorChecks {
 
     /** The program that the kernel loads modules with. */
@@ -246,7 +250,7 @@ public final class DoctorChecks {
             if (e.status() == ExitException.NO_PERMISSION) {
                 throw e;
             }
-            problems.add(Code.GUARD.error(e.text().replaceFirst("^guard: ", "")));
+            problems.add(Code.GUARD.error(e.text()));
             return false;
         }
     }
@@ -346,25 +350,16 @@ public final class DoctorChecks {
         }
     }
 
-    /** A running agent uses the port itself. */
+    /** Call it only while no agent runs, because an agent uses the port itself. */
     public void checkPort() {
         boolean usable = problems.stream().noneMatch(problem -> problem.code() == Code.SETTINGS);
-        if (usable && nodeIp.isPresent() && ask(config, "/livez").isEmpty()) {
+        if (usable && nodeIp.isPresent()) {
             checked.add("gossip port");
             try {
                 GossipSockets.checkPort(config.bind().orElse(nodeIp.get()), config.gossipPort());
             } catch (MembershipException e) {
                 problems.add(Code.PORT.error(String.valueOf(e.getMessage())));
             }
-        }
-    }
-
-    /** A page of the agent; empty if none answers. */
-    public static Optional<ControlClient.Reply> ask(Config config, String page) {
-        try {
-            return Optional.of(new ControlClient(config.runDir().resolve("onlink.sock")).request("GET", page));
-        } catch (IOException e) {
-            return Optional.empty();
         }
     }
 

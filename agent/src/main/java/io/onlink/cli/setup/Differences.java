@@ -5,8 +5,7 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.cli.admin.Invitation;
-import io.onlink.cli.query.AgentCommands;
-import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.control.MeshWide;
 import io.onlink.core.status.Problem;
 import java.io.PrintStream;
@@ -14,18 +13,18 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/** Names the settings in which this host differs from the mesh that it joins. */
+/**
+ * Tells the user of {@code onlink join} in which mesh-wide settings this host differs from the other hosts. Hosts with different
+ * values still connect, so nobody would notice the difference otherwise.
+ */
 final class Differences {
     private Differences() {}
 
     /** Compares with the members if they answer, because a stored invitation may be out of date. Otherwise it compares with the invitation. */
     static void print(Config own, Invitation invitation, PrintStream out) {
-        List<String> mesh = DoctorChecks.ask(own, "/v1/shared")
-                .filter(reply ->
-                        reply.status() == AgentCommands.OK && !reply.body().isBlank())
-                .map(reply -> reply.body().lines().toList())
-                .orElse(List.of());
+        Map<String, List<String>> mesh = AgentClient.at(own.location()).settingsOfMembers();
         lines(MeshWide.settings(own), mesh.isEmpty() ? settings(invitation) : mesh, !mesh.isEmpty())
                 .forEach(out::println);
     }
@@ -33,17 +32,14 @@ final class Differences {
     /**
      * A warning for each setting in which most others have one other value, and one command for all of those.
      *
-     * @param mesh a line {@code KEY=VALUE} for each other host and key
-     * @param asked whether the lines come from members, and not from the invitation
+     * @param mesh for each key, the values of the other hosts
+     * @param asked whether the values come from members, and not from the invitation
      */
-    static List<String> lines(Map<String, String> own, List<String> mesh, boolean asked) {
+    static List<String> lines(Map<String, String> own, Map<String, List<String>> mesh, boolean asked) {
         List<String> lines = new ArrayList<>();
         List<String> words = new ArrayList<>();
         own.forEach((key, value) -> {
-            List<String> others = mesh.stream()
-                    .filter(line -> line.startsWith(key + "="))
-                    .map(line -> line.substring(key.length() + 1))
-                    .toList();
+            List<String> others = mesh.getOrDefault(key, List.of());
             String usual = others.stream()
                     .filter(other -> 2 * Collections.frequency(others, other) > others.size())
                     .findFirst()
@@ -63,7 +59,7 @@ final class Differences {
         return lines;
     }
 
-    private static List<String> settings(Invitation invitation) {
+    private static Map<String, List<String>> settings(Invitation invitation) {
         List<String> flags =
                 invitation.settings().stream().map(setting -> "--" + setting).toList();
         Map<String, String> defaults = Map.of(
@@ -77,11 +73,10 @@ final class Differences {
                 invitation.values(Setting.OVERLAY_CIDR).isEmpty() ? "10.42.1.0/24" : "auto");
         try {
             return MeshWide.settings(new ConfigReader().read(flags, defaults)).entrySet().stream()
-                    .map(one -> one.getKey() + "=" + one.getValue())
-                    .toList();
+                    .collect(Collectors.toMap(Map.Entry::getKey, one -> List.of(one.getValue())));
         } catch (ConfigException e) {
             // The invitation is valid only with the user's flags.
-            return List.of();
+            return Map.of();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
@@ -30,7 +31,9 @@ public final class HostPreflight implements Preflight {
                 throw ExitException.config(harm.get());
             }
             DoctorChecks checks = new DoctorChecks(config, kernel);
-            checks.checkPort();
+            if (!AgentClient.at(config.location()).isRunning()) {
+                checks.checkPort();
+            }
             for (Problem problem : checks.problems) {
                 boolean needed = problem.code() == Code.ENCRYPT && config.encrypt() == Config.Encrypt.REQUIRE;
                 if (!problem.isNote() && (needed || (starts && FATAL.contains(problem.code())))) {

@@ -18,9 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Why a change of the access rules would cut off hosts that use this one. */
+/**
+ * Finds the connections that a change of the access rules would cut, so that {@code onlink set} can refuse it. The evidence is in
+ * the kernel: open connections, and the packets that the mode count has noted.
+ */
 record LockOut(Config before, Config after, List<Prefix> subnets, Senders senders) {
-    /** The risks on this host, as {@link Risks} words them. */
+    /** The reasons on this host. Each one needs the decision of a person. */
     static List<String> risks(Config before, Config after) {
         if (after.access() != Config.AccessMode.ENFORCE) {
             return List.of();

@@ -6,12 +6,11 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
@@ -22,7 +21,6 @@ import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +79,7 @@ final class NewHost {
 
     /** Refuses settings that cannot work or would harm something. Then offers to open the firewall, and names what is in the way. */
     void check(Config config) throws ExitException {
-        if (runs(config.location())) {
+        if (AgentClient.at(config.location()).isRunning()) {
             throw ExitException.unavailable(
                     "an agent with other settings is running on this host; stop it first: onlink leave");
         }
@@ -128,15 +126,6 @@ final class NewHost {
         restarting = true;
     }
 
-    private static boolean runs(AgentLocation agent) {
-        try {
-            new ControlClient(agent.socket()).request("GET", "/livez");
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     /**
      * Starts the systemd service and waits for it, or prints the command that starts the agent.
      *
@@ -145,7 +134,7 @@ final class NewHost {
      */
     void start(Config config, boolean needsPeer) throws ExitException {
         AgentLocation agent = config.location();
-        boolean runs = restarting || runs(agent);
+        boolean runs = restarting || AgentClient.at(agent).isRunning();
         if (!runs && !service) {
             out.println("Start the agent, which runs until Ctrl-C or 'onlink leave':");
             out.println("    onlink agent"
@@ -179,7 +168,7 @@ final class NewHost {
     private void connectRuntime(AgentLocation agent) {
         Runtimes.find().filter(runtime -> !Runtimes.isConnected(runtime)).ifPresent(runtime -> {
             try {
-                out.println(new AgentCommands(call, agent).connect(runtime));
+                out.println(Runtimes.connect(runtime, AgentClient.at(agent).network(runtime), agent));
                 outcome.changed();
             } catch (ExitException e) {
                 out.println("warning: " + e.text() + "; to try again: onlink network " + runtime.label() + " --apply");

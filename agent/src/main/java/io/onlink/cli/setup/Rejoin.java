@@ -9,9 +9,8 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.admin.Invitation;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Outcome;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
@@ -48,10 +47,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code onlink join} on a host that has settings for the mesh. It changes something only if the host reaches no member. */
 final class Rejoin {
-    /** What the agent answers if it is out of the mesh, and if it does not know yet. */
-    private static final int OUT = 409;
-
-    private static final int UNKNOWN = 503;
 
     private final HostSettings settings;
     private final JoinKeys keys;
@@ -90,14 +85,13 @@ final class Rejoin {
     /** Returns whether an agent outside the systemd service is starting again. */
     boolean run(JoinKeys.Relation relation) throws ConfigException, ExitException {
         boolean former = relation == JoinKeys.Relation.FORMER;
-        int answer = DoctorChecks.ask(config, "/v1/connected")
-                .map(ControlClient.Reply::status)
-                .orElse(UNKNOWN);
+        AgentClient agent = AgentClient.at(config.location());
+        AgentClient.Contact contact = agent.contact();
         if (!former && keys.isOutdated()) {
             out.println("note: the invitation has a key that the mesh has retired; if this host is out, get a new one");
-        } else if (former || ((answer == OUT || answer == UNKNOWN) && !isOwnInvitation())) {
+        } else if (former || (contact != AgentClient.Contact.CONNECTED && !isOwnInvitation())) {
             try {
-                repair(former, answer == OUT);
+                repair(former, contact == AgentClient.Contact.OUT);
             } catch (ConfigException | ExitException e) {
                 if (stopped) {
                     var unused = Programs.run("systemctl", "start", Service.NAME);
@@ -108,7 +102,7 @@ final class Rejoin {
         if (!changed) {
             out.println("this host already has settings for this mesh; " + settings.file() + " was not changed");
         }
-        return changed && AgentCommands.restart(config);
+        return changed && agent.restart();
     }
 
     /** The host may be healthy if its agent cannot be asked. Its settings then change only if they are certainly wrong. */
@@ -144,9 +138,7 @@ final class Rejoin {
 
     /** Stops the service. Otherwise a new key file would restart it while this command waits for it. */
     private void beginChange() {
-        if (!changed
-                && Service.reads(settings.file())
-                && Service.state("ActiveState").matches("activ.*")) {
+        if (!changed && Service.reads(settings.file()) && Service.isActive()) {
             var unused = Programs.run("systemctl", "stop", "onlink-key.path", Service.NAME);
             stopped = true;
         }

@@ -5,9 +5,8 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.cli.call.ControlClient;
-import io.onlink.cli.query.AgentCommands;
-import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.LiveStatus;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
@@ -31,9 +30,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Why a change of the settings would cut off peers or lose packets. Each text names the safe order, if there is one. */
+/**
+ * Finds the reasons why {@code onlink set} should refuse a change. Settings change on one host at a time, so a valid value can
+ * still cut this host off from its peers, or take the network from its workloads.
+ */
 record Risks(Config before, Config after, Optional<Authority> authority) {
-    private static final String FIRST = "; first run on all hosts: onlink ";
 
     /** Peers, seed lists or the kernel depend on these. */
     private static final Set<Setting> INTERRUPTING = EnumSet.of(
@@ -62,7 +63,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         static Mesh read(Config config) {
             List<Advertisement> peers = PeerCacheFile.read(config.stateDir());
             Set<NodeName> present = peers.stream().map(Advertisement::name).collect(Collectors.toSet());
-            Set<String> carriers = LivePeers.ask(config).carriers();
+            AgentClient agent = AgentClient.at(config.location());
             ListFile<KnownNode> nodes = ListFile.nodes(StateDirectory.of(config.stateDir()));
             return new Mesh(
                     new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets(),
@@ -71,17 +72,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                             .map(KnownNode::name)
                             .filter(name -> !present.contains(name))
                             .toList(),
-                    carriers,
-                    () -> askRequire(config));
-        }
-
-        private static Optional<String> askRequire(Config config) {
-            ControlClient.Reply reply = DoctorChecks.ask(config, "/v1/require")
-                    .orElse(new ControlClient.Reply(
-                            0, "only a running agent knows whether all hosts encrypt; start it first"));
-            return reply.status() == AgentCommands.OK
-                    ? Optional.empty()
-                    : Optional.of(reply.body().strip());
+                    agent.liveStatus().carriers(),
+                    agent::objectionToRequire);
         }
 
         boolean isAlone() {
@@ -93,40 +85,36 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         }
     }
 
-    /** The commands that all hosts have to run first, each as its arguments. None if any risk would remain. */
-    static List<List<String>> firstSteps(List<String> risks) {
-        return risks.stream().allMatch(risk -> risk.contains(FIRST))
-                ? risks.stream()
-                        .map(risk -> List.of(risk.split(FIRST, 2)[1].split(" ", -1)))
-                        .toList()
-                : List.of();
-    }
-
     /** The risks that no change on another host removes. */
-    List<String> certain(Mesh mesh) {
-        List<String> risks = new ArrayList<>();
+    List<Risk> certain(Mesh mesh) {
+        List<Risk> risks = new ArrayList<>();
         List<Prefix> lost = mesh.ownSubnets.stream()
                 .filter(subnet -> !covers(subnetsAfter(mesh.ownSubnets), List.of(subnet)))
                 .toList();
         add(
                 risks,
+                Risk.Kind.WORKLOADS,
                 !lost.isEmpty(),
                 "this host would lose " + Prefix.joined(lost) + "; stop the workloads that use it first");
         add(
                 risks,
+                Risk.Kind.WORKLOADS,
                 before.bridge().isPresent() && changes(Setting.BRIDGE),
                 "workloads on " + before.text(Setting.BRIDGE)
                         + " would lose their network; stop them first, and delete that bridge afterwards");
         add(
                 risks,
+                Risk.Kind.WORKLOADS,
                 before.masquerade() && !after.masquerade(),
                 "workloads would lose their connections to the outside; give that network a route to the mesh first");
         add(
                 risks,
+                Risk.Kind.PEERS,
                 before.forwardRules() && !after.forwardRules(),
                 "a FORWARD policy of DROP would stop the mesh; add your own rules first");
         add(
                 risks,
+                Risk.Kind.PEERS,
                 changes(Setting.BIND) && !after.bind().orElse(Ipv4.ANY).equals(Ipv4.ANY),
                 "gossip would listen at " + after.text(Setting.BIND)
                         + " only; check first that this host has that address, and that peers reach it");
@@ -135,40 +123,50 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         }
         INTERRUPTING.stream()
                 .filter(this::changes)
-                .forEach(setting -> risks.add("a change of " + setting.key()
-                        + " can cut this host off from its peers; there is no safe order"));
+                .forEach(setting -> risks.add(Risk.Kind.PEERS.of("a change of " + setting.key()
+                        + " can cut this host off from its peers; there is no safe order")));
         add(
                 risks,
+                Risk.Kind.PEERS,
                 movesAddress(mesh),
                 "some peers would send to another address of this host; check first that they reach it");
         add(
                 risks,
+                Risk.Kind.ROUTES,
                 !covers(after.lans(), before.lans()),
                 "peers would lose their way to a LAN of this host; let another host offer it first");
         add(
                 risks,
+                Risk.Kind.ENCRYPTION,
                 before.encrypt() == Config.Encrypt.OFF && startsToRequire(mesh),
-                "encrypt=require would cut off hosts that do not encrypt yet" + FIRST + "set encrypt=prefer");
+                "encrypt=require would cut off hosts that do not encrypt yet",
+                "set",
+                "encrypt=prefer");
         add(
                 risks,
+                Risk.Kind.CARRIER,
                 before.carriers().key() != 0 && after.carriers().key() != 0 && changes(Setting.KEY),
-                "two GRE keys would lose packets" + FIRST + "unset key");
+                "two GRE keys would lose packets",
+                "unset",
+                "key");
         return risks;
     }
 
     /** The risks that follow from the present state of the other hosts. */
-    List<String> present(Mesh mesh) {
-        List<String> risks = new ArrayList<>();
+    List<Risk> present(Mesh mesh) {
+        List<Risk> risks = new ArrayList<>();
         if (!mesh.isAlone() && startsToRequire(mesh)) {
-            mesh.againstRequire.get().ifPresent(risks::add);
+            mesh.againstRequire.get().map(Risk.Kind.ENCRYPTION::of).ifPresent(risks::add);
         }
         boolean stopsEncrypting = changes(Setting.ENCRYPT) && after.encrypt() == Config.Encrypt.OFF;
         List<NodeName> strict = mesh.names(Risks::requires);
         add(
                 risks,
+                Risk.Kind.ENCRYPTION,
                 stopsEncrypting && !strict.isEmpty(),
-                "encrypt=off would cut off " + Problem.some(strict) + ", where encryption is required" + FIRST
-                        + "set encrypt=prefer");
+                "encrypt=off would cut off " + Problem.some(strict) + ", where encryption is required",
+                "set",
+                "encrypt=prefer");
         List<NodeName> outside = mesh.names(peer ->
                 peer.subnets().stream().anyMatch(subnet -> accepts(before, subnet) && !accepts(after, subnet))
                         || peer.attachment().lans().stream()
@@ -176,6 +174,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                                         && !covers(after.acceptLans(), List.of(lan))));
         add(
                 risks,
+                Risk.Kind.ROUTES,
                 !outside.isEmpty(),
                 "networks of " + Problem.some(outside) + " would lose their routes; first change subnet or lan there");
         boolean newAuthority = changes(Setting.AUTHORITY) && authority.isPresent();
@@ -184,6 +183,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 mesh.names(peer -> newAuthority && rules.refuse(peer).isPresent());
         add(
                 risks,
+                Risk.Kind.GRANTS,
                 !unsigned.isEmpty(),
                 "the authority has not granted the claims of " + Problem.some(unsigned)
                         + "; first run there: onlink set grant=FILE");
@@ -193,6 +193,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                                 > before.minPrefixLength().of(family));
         add(
                 risks,
+                Risk.Kind.HOSTS_OFF,
                 !mesh.off.isEmpty() && (stopsEncrypting || newAuthority || narrower),
                 "the change may cut off hosts that are off: " + Problem.some(mesh.off)
                         + "; start them first, or run 'onlink forget'");
@@ -202,11 +203,12 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 .filter(carrier -> allows(before, carrier) && !allows(after, carrier))
                 .forEach(
                         carrier -> risks.add(
-                                "traffic depends on " + carrier
-                                        + " now; "
-                                        + (nat && !carrier.equals("udp")
-                                                ? "hosts behind shared NAT need it, so there is no safe order"
-                                                : "first let the tunnel pass between the hosts, and change 'always' to 'auto' on all of them")));
+                                Risk.Kind.CARRIER.of(
+                                        "traffic depends on " + carrier
+                                                + " now; "
+                                                + (nat && !carrier.equals("udp")
+                                                        ? "hosts behind shared NAT need it, so there is no safe order"
+                                                        : "first let the tunnel pass between the hosts, and change 'always' to 'auto' on all of them"))));
         return risks;
     }
 
@@ -268,9 +270,42 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         return !before.text(setting).equals(after.text(setting));
     }
 
-    private static void add(List<String> risks, boolean applies, String text) {
+    private static void add(List<Risk> risks, Risk.Kind kind, boolean applies, String text, String... first) {
         if (applies) {
-            risks.add(text);
+            risks.add(new Risk(kind, text, List.of(first)));
         }
+    }
+
+    /** Why a change is certain to cut this host off: it takes what a running peer has. No flag overrides these reasons. */
+    static List<String> clashes(Config before, Config after, LiveStatus live) {
+        List<LiveStatus.Host> heard =
+                live.peers().stream().filter(peer -> !peer.silent()).toList();
+        List<String> clashes = new ArrayList<>();
+        List<String> addresses = Stream.of(Setting.NODE_IP, Setting.PUBLIC_IP)
+                .filter(before.differences(after)::contains)
+                .map(after::text)
+                .toList();
+        for (LiveStatus.Host peer : heard) {
+            String name = peer.name().text();
+            if (name.equals(after.nodeName())) {
+                clashes.add(
+                        "node-name: the host at " + peer.nodeIp() + " has the name " + name + "; choose another name");
+            }
+            if (addresses.contains(peer.nodeIp().toString()) && !peer.behindNat()) {
+                clashes.add(name + " has the address " + peer.nodeIp() + "; give an address of this host");
+            }
+            peer.subnets().stream()
+                    .filter(taken -> after.subnets().stream()
+                            .anyMatch(own ->
+                                    own.overlaps(taken) && !before.subnets().contains(own)))
+                    .forEach(taken -> clashes.add("subnet: " + name + " has " + taken
+                            + "; choose a subnet that 'onlink members' does not list"));
+        }
+        if (!heard.isEmpty()
+                && after.bind().filter(Ipv4::isLoopback).isPresent()
+                && before.bind().filter(Ipv4::isLoopback).isEmpty()) {
+            clashes.add("bind: no peer can reach " + after.text(Setting.BIND) + "; give another address of this host");
+        }
+        return clashes;
     }
 }

@@ -8,7 +8,9 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
+import io.onlink.cli.client.Answers;
 import io.onlink.control.MeshWide;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +19,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The command that brings a mesh-wide setting to the other hosts. Of all that they report, only parsed IPv4 addresses get into it. */
+/**
+ * Prints the shell line that repeats an {@code onlink set} on the other hosts over SSH. No agent may change the settings of
+ * another host, so the user runs that line. Of all that the hosts report, only parsed IPv4 addresses get into it.
+ */
 public record Rollout(Invocation call, Config config) {
 
     /** Those of these settings that should be equal on all hosts. An address of this host is not. */
@@ -29,26 +34,24 @@ public record Rollout(Invocation call, Config config) {
                 .toList();
     }
 
-    /** {@code page} is {@code /v1/rollout} of the agent. */
-    public void print(List<Setting> settings, String page) throws ExitException {
-        List<String> wanted = settings.stream()
-                .map(setting -> setting.key() + "=" + MeshWide.settings(config).get(setting.key()))
-                .toList();
-        Map<Ipv4, String> differing = new LinkedHashMap<>();
-        List<String> older = new ArrayList<>();
-        List<String> unknown = new ArrayList<>();
-        for (List<String> host :
-                page.lines().map(line -> List.of(line.split("\t", -1))).toList()) {
-            if (host.size() == 1) {
-                unknown.add(host.get(0));
-            } else if (settings.stream().anyMatch(setting -> setting.is(Scope.UNREPORTED))
-                    || !host.containsAll(wanted)) {
-                // Every version with this command reports the setting names, once its host has a subnet.
-                if (host.size() == 2 || host.stream().anyMatch(field -> field.startsWith(Setting.NAMES.key() + "="))) {
-                    differing.put(Ipv4.parse(host.get(1)), host.get(0));
-                } else {
-                    older.add(host.get(0));
-                }
+    /** Prints the line for the hosts that have other values, and a note for those that it cannot cover. */
+    public void print(List<Setting> settings, List<Answers.OtherHost> hosts) throws ExitException {
+        Map<String, String> own = MeshWide.settings(config);
+        Map<Ipv4, NodeName> differing = new LinkedHashMap<>();
+        List<NodeName> older = new ArrayList<>();
+        List<NodeName> unknown = new ArrayList<>();
+        for (Answers.OtherHost host : hosts) {
+            boolean differs = settings.stream()
+                    .anyMatch(setting -> setting.is(Scope.UNREPORTED)
+                            || !host.settings()
+                                    .getOrDefault(setting.key(), List.of())
+                                    .contains(own.getOrDefault(setting.key(), "")));
+            if (host.address().isEmpty()) {
+                unknown.add(host.name());
+            } else if (differs && host.lacksSetCommand()) {
+                older.add(host.name());
+            } else if (differs) {
+                differing.put(host.address().get(), host.name());
             }
         }
         if (!older.isEmpty()) {

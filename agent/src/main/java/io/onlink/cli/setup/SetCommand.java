@@ -6,15 +6,14 @@ import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Json;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Interruption;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.Answers;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.Doctor;
-import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Openings;
@@ -26,9 +25,11 @@ import io.onlink.cli.system.SettingsEdit;
 import io.onlink.cli.system.SettingsLock;
 import io.onlink.control.InvitationPage;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.workload.Network;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.GrantFiles;
 import java.io.PrintStream;
@@ -181,7 +182,7 @@ public final class SetCommand {
         Optional<Config> valid = inUse.running().or(() -> edit.before(inUse.environment()));
         Config before = valid.orElse(after);
         if (valid.isEmpty() || !before.differences(after).isEmpty()) {
-            apply(edit, before, after, inUse.service());
+            apply(edit, before, after, inUse);
         } else {
             outcome.changedIf(edit.changesFile());
             if (!dryRun) {
@@ -218,9 +219,9 @@ public final class SetCommand {
         }
     }
 
-    private void apply(SettingsEdit edit, Config before, Config after, boolean service) throws ExitException {
+    private void apply(SettingsEdit edit, Config before, Config after, SettingsInUse inUse) throws ExitException {
         SettingsAdvice.likelyMistakes(before, after).forEach(text -> out.println("warning: " + text));
-        List<Problem> warnings = check(before, after, service);
+        List<Problem> warnings = check(before, after, inUse.service());
         outcome.changed();
         outcome.put(
                 "changes",
@@ -232,7 +233,7 @@ public final class SetCommand {
                 .forEach(setting -> out.println(
                         before.nodeName() + ": " + setting.key() + (dryRun ? " would change from " : " changes from ")
                                 + value(before, after, setting) + " to " + value(after, before, setting)));
-        SettingsSwitch change = new SettingsSwitch(before, after, service, out);
+        SettingsSwitch change = new SettingsSwitch(before, after, inUse, out);
         if (dryRun) {
             change.firewall()
                     .ifPresent(firewall ->
@@ -242,17 +243,15 @@ public final class SetCommand {
                     .forEach(problem -> out.println("note: " + problem));
             return;
         }
-        List<String> network = SettingsAdvice.network(before);
+        Optional<Network> network = SettingsAdvice.network(before);
         // Missing peers are no reason to send plain text again.
         change.run(edit, force || after.encrypt().compareTo(before.encrypt()) > 0);
         SettingsAdvice.containers(network, after).ifPresent(out::println);
         Runtimes.rangeProblem(after).ifPresent(problem -> out.println("note: " + problem));
-        new AgentCommands(call, after.location())
-                .problems().stream()
-                        .filter(problem -> !problem.isNote()
-                                && (problem.code() == Code.HTTP_PORT
-                                        || problem.code().isLocal()))
-                        .forEach(problem -> out.println("warning: " + problem));
+        AgentClient.at(after.location()).problems().stream()
+                .filter(problem -> !problem.isNote()
+                        && (problem.code() == Code.HTTP_PORT || problem.code().isLocal()))
+                .forEach(problem -> out.println("warning: " + problem));
     }
 
     private static String value(Config config, Config other, Setting setting) {
@@ -270,11 +269,11 @@ public final class SetCommand {
         if (unfit.isPresent()) {
             throw ExitException.config(unfit.get());
         }
-        List<String> certain = new ArrayList<>(LivePeers.ask(before).clashes(before, after));
-        new AgentCommands(call, before.location())
-                .problems().stream()
-                        .filter(problem -> problem.code() == Code.SETTINGS)
-                        .forEach(problem -> certain.add(problem.toString()));
+        AgentClient agent = AgentClient.at(before.location());
+        List<String> certain = new ArrayList<>(Risks.clashes(before, after, agent.liveStatus()));
+        agent.problems().stream()
+                .filter(problem -> problem.code() == Code.SETTINGS)
+                .forEach(problem -> certain.add(problem.toString()));
         if (!certain.isEmpty()) {
             throw new ExitException(
                     1, String.join("\nonlink: ", certain) + "\nNothing was changed on " + before.nodeName() + ".");
@@ -288,23 +287,25 @@ public final class SetCommand {
             }
         }
         if (service) {
-            refuse(ServiceAccess.problem(after).map(Problem::toString).stream().toList(), before);
+            refuse(
+                    ServiceAccess.problem(after).map(Problem::toString).map(Risk.Kind.HOST::of).stream()
+                            .toList(),
+                    before);
         }
         if (after.dns() && !before.dns()) {
             boolean installed = Service.reads(Path.of(after.text(Setting.CONFIG)));
             refuse(
-                    ResolverService.obstacle(after, installed).map(Problem::toString).stream()
+                    ResolverService.obstacle(after, installed).map(Problem::toString).map(Risk.Kind.HOST::of).stream()
                             .toList(),
                     before);
         }
         Risks risks =
                 new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());
-        List<String> found = new ArrayList<>(risks.certain(Risks.Mesh.read(before)));
-        found.addAll(LockOut.risks(before, after));
+        List<Risk> found = new ArrayList<>(risks.certain(Risks.Mesh.read(before)));
+        LockOut.risks(before, after).stream().map(Risk.Kind.ACCESS::of).forEach(found::add);
         if (found.isEmpty()) {
             found = AgentWait.untilNone(
-                    () -> risks.present(Risks.Mesh.read(before)),
-                    DoctorChecks.ask(before, "/livez").isPresent() ? SETTLING : Duration.ZERO);
+                    () -> risks.present(Risks.Mesh.read(before)), agent.isRunning() ? SETTLING : Duration.ZERO);
         }
         refuse(found, before);
         List<Problem> problems = preflight.check(after, true);
@@ -312,18 +313,20 @@ public final class SetCommand {
                 problems.stream()
                         .filter(problem ->
                                 problem.code() == Code.MTU && !before.mtu().equals(after.mtu()))
-                        .map(Problem::text)
+                        .map(problem -> Risk.Kind.HOST.of(problem.text()))
                         .toList(),
                 before);
         return problems;
     }
 
-    private void refuse(List<String> risks, Config config) throws ExitException {
+    private void refuse(List<Risk> risks, Config config) throws ExitException {
         if (!risks.isEmpty()) {
-            outcome.put("first", Risks.firstSteps(risks));
+            outcome.put("first", Risk.firstSteps(risks));
+            outcome.put("risks", risks.stream().map(Risk::json).toList());
             throw new ExitException(
                     1,
-                    String.join("\nonlink: ", risks) + "\nNothing was changed on " + config.nodeName()
+                    risks.stream().map(Risk::toString).collect(Collectors.joining("\nonlink: "))
+                            + "\nNothing was changed on " + config.nodeName()
                             + ". To make the change anyway, add --force.");
         }
     }
@@ -340,9 +343,9 @@ public final class SetCommand {
         if (meshWide.isEmpty()) {
             return;
         }
-        Optional<ControlClient.Reply> others = askOthers(after);
+        Optional<List<Answers.OtherHost>> others = askOthers(after);
         if (others.isPresent()) {
-            rollout.print(meshWide, others.get().body());
+            rollout.print(meshWide, others.get());
         } else {
             out.println(
                     "note: the other hosts need the same change; when this host is in the mesh, run this command again");
@@ -352,20 +355,22 @@ public final class SetCommand {
         }
     }
 
-    /** Hosts behind NAT need a moment to find an agent that has just restarted. A line with only a name stands for a host that has not answered. */
-    private static Optional<ControlClient.Reply> askOthers(Config config) {
-        AtomicReference<Optional<ControlClient.Reply>> last = new AtomicReference<>(Optional.empty());
+    /** Hosts behind NAT need a moment to find an agent that has just restarted. */
+    private static Optional<List<Answers.OtherHost>> askOthers(Config config) {
+        AtomicReference<Optional<List<Answers.OtherHost>>> last = new AtomicReference<>(Optional.empty());
         var unused = AgentWait.untilNone(
                 () -> {
-                    Optional<ControlClient.Reply> reply =
-                            DoctorChecks.ask(config, "/v1/rollout").filter(one -> one.status() == AgentCommands.OK);
+                    Optional<List<Answers.OtherHost>> reply =
+                            AgentClient.at(config.location()).otherHosts();
                     last.set(reply);
-                    Set<String> lines =
-                            reply.stream().flatMap(one -> one.body().lines()).collect(Collectors.toSet());
+                    Set<NodeName> missing = reply.orElse(List.of()).stream()
+                            .filter(host -> host.address().isEmpty())
+                            .map(Answers.OtherHost::name)
+                            .collect(Collectors.toSet());
                     return PeerCacheFile.read(config.stateDir()).stream()
                             .filter(Advertisement::isBehindSharedNat)
-                            .map(peer -> peer.name().text())
-                            .filter(lines::contains)
+                            .map(Advertisement::name)
+                            .filter(missing::contains)
                             .toList();
                 },
                 SETTLING);

@@ -8,23 +8,24 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
-import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.feature.workload.ContainerRuntime;
+import io.onlink.feature.workload.Network;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What {@code onlink set} tells people about this host. */
+/**
+ * The hints that {@code onlink set} prints around a change: useful features, likely mistakes, and what containers need
+ * afterwards. None of them stops the change.
+ */
 final class SettingsAdvice {
-    private static final String MTU = "MESH_MTU=";
 
     private SettingsAdvice() {}
 
@@ -63,7 +64,10 @@ final class SettingsAdvice {
         added.removeAll(before.allow());
         if (!added.isEmpty()) {
             List<String> names = new ArrayList<>(List.of(after.nodeName()));
-            LivePeers.ask(before).status().list("peers").forEach(peer -> names.add(peer.text("name")));
+            AgentClient.at(before.location())
+                    .liveStatus()
+                    .peers()
+                    .forEach(peer -> names.add(peer.name().text()));
             PeerCacheFile.readIfAllowed(before.stateDir())
                     .forEach(peer -> names.add(peer.name().text()));
             added.stream()
@@ -76,25 +80,26 @@ final class SettingsAdvice {
         return texts;
     }
 
-    /** The lines of {@code subnet.env} that containers get when they are created; none without an agent. */
-    static List<String> network(Config config) throws ExitException {
-        Path file = config.runDir().resolve("subnet.env");
-        return Files.exists(file)
-                ? HostFiles.read(file)
-                        .lines()
-                        .filter(line -> line.matches("MESH_(MTU|SUBNET|IPV6_SUBNET)=.+"))
-                        .toList()
-                : List.of();
+    /** The network of the workloads; empty unless an agent runs and has a subnet. */
+    static Optional<Network> network(Config config) {
+        try {
+            return Optional.of(AgentClient.at(config.location()).network());
+        } catch (ExitException e) {
+            return Optional.empty();
+        }
     }
 
     /** What containers need, given the {@link #network} before the change. */
-    static Optional<String> containers(List<String> before, Config after) throws ExitException {
-        List<String> news = network(after).stream()
-                .filter(line -> !before.isEmpty() && !before.contains(line))
-                .map(line -> line.startsWith(MTU)
-                        ? line.replace(MTU, "the MTU ")
-                        : line.replaceFirst(".*=", "addresses in "))
-                .toList();
+    static Optional<String> containers(Optional<Network> before, Config after) {
+        List<String> news = new ArrayList<>();
+        before.ifPresent(old -> network(after).ifPresent(now -> {
+            now.pools().stream()
+                    .filter(pool -> !old.pools().contains(pool))
+                    .forEach(pool -> news.add("addresses in " + pool));
+            if (now.mtu() != old.mtu()) {
+                news.add("the MTU " + now.mtu());
+            }
+        }));
         if (news.isEmpty()) {
             return Optional.empty();
         }

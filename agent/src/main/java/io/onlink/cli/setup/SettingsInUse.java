@@ -3,17 +3,15 @@ package io.onlink.cli.setup;
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
-import io.onlink.cli.call.ControlClient;
 import io.onlink.cli.call.Invocation;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.Answers;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.Service;
 import io.onlink.core.status.Problem;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +21,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Where the agent of a settings file gets its settings.
+ * Where the agent of a settings file gets its settings. {@code onlink set} needs this, because flags and variables override the
+ * file, and because the file may have changed since the agent started.
  *
  * @param running those of the running agent; empty if none runs
  * @param overrides the flags and variables that hide values of the file
@@ -34,11 +33,12 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
 
     static SettingsInUse of(Invocation call, Path file) throws ConfigException, ExitException {
         boolean installed = Service.reads(file);
-        boolean service = installed && Service.state("ActiveState").matches("activ.*");
-        Optional<List<Config.Effective>> running = ask(call.location(), file, service);
+        boolean service = installed && Service.isActive();
+        Optional<Answers.Settings> running = ask(call.location(), file, service);
         List<Config.Effective> overrides = new ArrayList<>();
-        running.ifPresent(
-                lines -> lines.stream().filter(Config.Effective::overridesFile).forEach(overrides::add));
+        running.ifPresent(settings -> settings.lines().stream()
+                .filter(Config.Effective::overridesFile)
+                .forEach(overrides::add));
         Map<String, String> variables = installed ? ofService() : running.isEmpty() ? call.environment() : Map.of();
         for (Setting setting : Setting.values()) {
             Optional.ofNullable(variables.get(setting.variable()))
@@ -48,12 +48,12 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
                             "environment " + setting.variable() + (installed ? " in " + VARIABLES : ""))));
         }
         return new SettingsInUse(
-                running.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(ConfigReader.ofContent(
-                                file, new byte[0], Config.Effective.variables(running.get().stream()))),
-                overrides,
-                service);
+                running.isEmpty() ? Optional.empty() : Optional.of(running.get().config(file)), overrides, service);
+    }
+
+    /** Whether root may let the service write the directory of the setting {@code cni}. The agent could report any directory as its flag. */
+    boolean mayOpenCni() {
+        return service && overrides.stream().noneMatch(line -> line.setting() == Setting.CNI);
     }
 
     /** The overrides as variables. A running agent keeps the environment of its process when it starts again. */
@@ -70,36 +70,31 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
                 .collect(Collectors.toMap(parts -> parts[0].strip(), parts -> parts[1], (first, last) -> last));
     }
 
-    private static Optional<List<Config.Effective>> ask(AgentLocation agent, Path file, boolean service)
+    private static Optional<Answers.Settings> ask(AgentLocation agent, Path file, boolean service)
             throws ExitException {
-        List<String> lines;
-        try {
-            ControlClient.Reply reply = new ControlClient(agent.socket()).request("GET", "/v1/settings");
-            if (reply.status() != AgentCommands.OK) {
-                throw ExitException.unavailable(AgentCommands.refusal(reply));
-            }
-            lines = reply.body().lines().toList();
-            if (!Files.exists(Path.of(lines.get(0))) || !Files.isSameFile(Path.of(lines.get(0)), file)) {
-                throw ExitException.config("the running agent does not read " + file
-                        + (lines.get(0).isEmpty()
-                                ? "; change its flags or its environment"
-                                : "; add --config " + Problem.word(lines.get(0))));
-            }
-        } catch (IOException e) {
-            if (e instanceof ConnectException || Files.notExists(agent.socket())) {
-                return Optional.empty();
-            }
-            throw ExitException.unavailable("the agent at " + agent.runDir() + " does not answer: " + e.getMessage());
+        Optional<Answers.Settings> running = AgentClient.at(agent).settings();
+        Optional<Path> read = running.flatMap(Answers.Settings::file);
+        if (running.isPresent() && read.filter(other -> isSame(other, file)).isEmpty()) {
+            throw ExitException.config("the running agent does not read " + file
+                    + read.map(other -> "; add --config " + Problem.word(other.toString()))
+                            .orElse("; change its flags or its environment"));
         }
-        return Optional.of(lines.stream()
-                .skip(1)
-                .map(line -> line.split("\t", 3))
-                .flatMap(parts -> Setting.ofKey(parts[0]).stream()
-                        // The service has a private copy of the key file.
-                        .map(setting -> new Config.Effective(
-                                setting,
-                                service && setting == Setting.KEY_FILE ? setting.defaultText() : parts[2],
-                                parts[1])))
-                .toList());
+        // The service has a private copy of the key file.
+        return running.map(settings -> new Answers.Settings(
+                read,
+                settings.lines().stream()
+                        .map(line -> service && line.setting() == Setting.KEY_FILE
+                                ? new Config.Effective(
+                                        line.setting(), line.setting().defaultText(), line.origin())
+                                : line)
+                        .toList()));
+    }
+
+    private static boolean isSame(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException missing) {
+            return false;
+        }
     }
 }

@@ -4,7 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFirewall;
@@ -22,16 +22,18 @@ final class SettingsSwitch {
     private final Config before;
     private final Config after;
     private final boolean service;
+    private final boolean mayOpenCni;
     private final PrintStream out;
 
     /** Present if Onlink has opened it, and the new settings need other openings. */
     private final Optional<HostFirewall> firewall;
 
-    /** Changes nothing yet. {@code service} says whether systemd runs the agent. */
-    SettingsSwitch(Config before, Config after, boolean service, PrintStream out) throws ExitException {
+    /** Changes nothing yet. */
+    SettingsSwitch(Config before, Config after, SettingsInUse inUse, PrintStream out) throws ExitException {
         this.before = before;
         this.after = after;
-        this.service = service;
+        this.service = inUse.service();
+        this.mayOpenCni = inUse.mayOpenCni();
         this.out = out;
         this.firewall = Openings.of(before).equals(Openings.of(after)) ? Optional.empty() : opened(after);
     }
@@ -59,9 +61,8 @@ final class SettingsSwitch {
      * @param insists whether the change stays if the agent runs, but does not get that far
      */
     void run(SettingsEdit edit, boolean insists) throws ExitException {
-        Optional<Progress.Stage> stage = DoctorChecks.ask(before, "/v1/progress")
-                .flatMap(reply -> Progress.decode(reply.body()))
-                .map(Progress::stage);
+        Optional<Progress.Stage> stage =
+                AgentClient.at(before.location()).progress().map(Progress::stage);
         boolean wasReady =
                 stage.filter(one -> one.compareTo(Progress.Stage.WAITING) > 0).isPresent();
         // Peers use the old openings until they know of the change.
@@ -76,7 +77,7 @@ final class SettingsSwitch {
                             .equals(Openings.of(after).forwarded())) {
                 Service.hideLinks(after);
             }
-            if (service) {
+            if (mayOpenCni) {
                 Service.allowCni(after);
             }
             restarted = restart(before);
@@ -88,7 +89,7 @@ final class SettingsSwitch {
         } catch (ExitException e) {
             if (restarted
                     && (insists || !wasReady)
-                    && DoctorChecks.ask(after, "/livez").isPresent()) {
+                    && AgentClient.at(after.location()).isRunning()) {
                 throw ExitException.unavailable(e.text() + "\nThe new settings stay.");
             }
             throw ExitException.unavailable(e.text() + "\n" + restore(edit));
@@ -132,7 +133,7 @@ final class SettingsSwitch {
 
     /** Returns false if there is no agent to restart. */
     private boolean restart(Config running) {
-        return AgentCommands.restart(running)
+        return AgentClient.at(running.location()).restart()
                 || (service
                         && Programs.run("systemctl", "restart", Service.NAME).succeeded());
     }

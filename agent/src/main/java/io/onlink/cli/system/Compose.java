@@ -2,6 +2,7 @@ package io.onlink.cli.system;
 
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Finds a program on this host that can start a Compose file whose containers use the host's network. */
 public final class Compose {
@@ -11,17 +12,21 @@ public final class Compose {
 
     private Compose() {}
 
-    /** The start of the shell command, up to Compose's own flags. {@code shell} runs a command. */
-    public static Optional<String> command(Function<String, Programs.Result> shell) {
+    /** The start of the shell command, up to Compose's own flags. */
+    public static Optional<String> command() {
+        return command(line -> Programs.run(line.split(" ", -1)), Programs::exists);
+    }
+
+    static Optional<String> command(Function<String, Programs.Result> run, Predicate<String> exists) {
         // The package podman-docker has a command of that name too.
-        boolean client = shell.apply("docker --version").output().startsWith("Docker");
-        boolean podman = shell.apply("command -v podman").succeeded();
+        boolean client = run.apply("docker --version").output().startsWith("Docker");
+        boolean podman = exists.test("podman");
         boolean docker =
-                client && (!podman || shell.apply("test -S /run/docker.sock").succeeded());
-        if (docker && shell.apply("docker compose version").succeeded()) {
+                client && (!podman || run.apply("test -S /run/docker.sock").succeeded());
+        if (docker && run.apply("docker compose version").succeeded()) {
             return Optional.of("docker compose");
         }
-        boolean standalone = shell.apply("command -v docker-compose").succeeded();
+        boolean standalone = exists.test("docker-compose");
         if (docker && standalone) {
             return Optional.of("docker-compose");
         }
@@ -31,7 +36,7 @@ public final class Compose {
         // Podman starts containers at boot only by this unit.
         String atBoot = "systemctl enable podman-restart; ";
         // Versions before 1.1 add a second network, which Podman refuses.
-        if (shell.apply("podman-compose version")
+        if (run.apply("podman-compose version")
                 .output()
                 .matches("(?s).*podman-compose version:? +(?!0\\.|1\\.0\\.)[0-9].*")) {
             return Optional.of(atBoot + "podman-compose");

@@ -24,12 +24,11 @@ record Firewalld(String zone) implements HostFirewall {
             "firewall-cmd -q --reload && { podman network reload --all >/dev/null 2>&1 || true; }";
 
     static Optional<HostFirewall> active(String underlay) {
-        if (!Programs.shell("firewall-cmd --state").succeeded()) {
+        if (!Programs.run("firewall-cmd", "--state").succeeded()) {
             return Optional.empty();
         }
-        Programs.Result zone = Programs.shell("firewall-cmd --get-zone-of-interface=" + Problem.word(underlay)
-                + " >/dev/null 2>&1 && firewall-cmd --get-zone-of-interface=" + Problem.word(underlay)
-                + " || firewall-cmd --get-default-zone");
+        Programs.Result zone = Programs.run("firewall-cmd", "--get-zone-of-interface=" + underlay);
+        zone = zone.succeeded() ? zone : Programs.run("firewall-cmd", "--get-default-zone");
         return zone.succeeded() ? Optional.of(new Firewalld(zone.output())) : Optional.empty();
     }
 
@@ -138,7 +137,7 @@ record Firewalld(String zone) implements HostFirewall {
 
     @Override
     public boolean wasOpened() {
-        return Programs.shell("firewall-cmd --zone=" + Problem.word(zone) + " --query-service=onlink")
+        return Programs.run("firewall-cmd", "--zone=" + zone, "--query-service=onlink")
                 .succeeded();
     }
 

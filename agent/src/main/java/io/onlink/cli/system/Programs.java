@@ -3,11 +3,22 @@ package io.onlink.cli.system;
 import io.onlink.base.error.ExitException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Runs other programs of this host, without input and with English output. */
+/**
+ * Runs other programs of this host, without input and with English output. A program gets a list of arguments, so that no value
+ * can become a command.
+ */
 public final class Programs {
     /** The status of a command that does not exist, as in a shell. */
     private static final int NOT_FOUND = 127;
+
+    /** cloud-init and cron leave out some of the usual directories. */
+    private static final String PATH =
+            System.getenv().getOrDefault("PATH", "/usr/local/bin") + ":/usr/sbin:/usr/bin:/sbin:/bin";
 
     private Programs() {}
 
@@ -26,6 +37,19 @@ public final class Programs {
         }
     }
 
+    /** Whether a directory of the search path has this program. */
+    public static boolean exists(String program) {
+        return find(program).isPresent();
+    }
+
+    private static Optional<Path> find(String program) {
+        return Stream.of(PATH.split(":", -1))
+                .map(directory -> Path.of(directory).resolve(program))
+                .filter(file -> file.isAbsolute() && Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
+    }
+
+    /** Runs a script. It must contain nothing that the agent has supplied as text; {@code ArchitectureTest} lists the callers. */
     public static Result shell(String script) {
         return run("/bin/sh", "-c", script);
     }
@@ -35,8 +59,11 @@ public final class Programs {
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
             builder.environment().put("LC_ALL", "C.UTF-8");
             builder.environment().remove("LANGUAGE");
-            // cloud-init and cron leave these out.
-            builder.environment().merge("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", (given, more) -> given + ":" + more);
+            builder.environment().put("PATH", PATH);
+            // The network of the mesh is for this host's Docker, whatever the user's context says.
+            builder.environment().remove("DOCKER_CONTEXT");
+            builder.environment().put("DOCKER_HOST", DockerNetwork.HOST);
+            find(command[0]).ifPresent(file -> builder.command().set(0, file.toString()));
             Process process = builder.start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -2,19 +2,25 @@ package io.onlink.cli.system;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The unit that runs dnsmasq, and its files. */
+/**
+ * Starts, reloads and stops the unit that runs dnsmasq, and writes its files. The agent's sandbox allows none of this, so
+ * commands do it as root.
+ */
 public final class ResolverService {
     private static final String UNIT = "onlink-dns.service";
 
@@ -27,13 +33,12 @@ public final class ResolverService {
                     .error("the setting dns works only with the systemd service")
                     .advise("install the package"));
         }
-        if (!config.dns() || Programs.shell("command -v dnsmasq").succeeded()) {
+        if (!config.dns() || Programs.exists("dnsmasq")) {
             return Optional.empty();
         }
         Problem missing = Code.DNS.error("the setting dns needs the program dnsmasq");
         return Stream.of("apt install dnsmasq-base", "dnf install dnsmasq")
-                .filter(command ->
-                        Programs.shell("command -v " + command.split(" ", 2)[0]).succeeded())
+                .filter(command -> Programs.exists(command.split(" ", 2)[0]))
                 .findFirst()
                 .map(command -> missing.run("to install it", command))
                 .or(() -> Optional.of(missing.advise("install it")));
@@ -46,8 +51,11 @@ public final class ResolverService {
             return;
         }
         Path directory = ResolverFiles.DIRECTORY;
-        Programs.run("install", "-d", directory.toString(), directory + "/names")
-                .orThrow("create " + directory);
+        try {
+            HostFiles.makeDirectory(directory);
+        } catch (IOException e) {
+            throw ExitException.unavailable("cannot create " + directory + ": " + IoErrors.text(e));
+        }
         SettingsLock lock = SettingsLock.take(ResolverFiles.APPLIED, SettingsLock.PATIENCE, err);
         try (lock) {
             String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.read(ResolverFiles.APPLIED) : "";
@@ -84,13 +92,10 @@ public final class ResolverService {
             throw ExitException.of(e.errno(), e.text());
         }
         if (used) {
-            Programs.run(
-                            "rm",
-                            "-rf",
-                            "/var/lib/private/onlink-dns",
-                            ResolverFiles.LEASES.toString(),
-                            ResolverFiles.DIRECTORY.toString())
-                    .orThrow("delete the files of dnsmasq");
+            for (Path files :
+                    List.of(Path.of("/var/lib/private/onlink-dns"), ResolverFiles.LEASES, ResolverFiles.DIRECTORY)) {
+                HostFiles.deleteTree(files);
+            }
         }
     }
 }

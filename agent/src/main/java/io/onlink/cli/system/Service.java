@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The systemd service, and the files of systemd and NetworkManager that it needs. */
+/**
+ * Installs, starts and asks the systemd service that runs the agent. It also writes the files that keep the host's network
+ * managers away from the links of the mesh.
+ */
 public final class Service {
     public static final String NAME = "onlink";
 
@@ -57,6 +60,11 @@ public final class Service {
 
     public static boolean isInstalled() {
         return runsSystemd() && state("LoadState").equals("loaded");
+    }
+
+    /** Whether systemd runs the agent, or tries to. */
+    public static boolean isActive() {
+        return state("ActiveState").matches("activ.*");
     }
 
     /** Where this program was unpacked, if that was an archive and the service's sandbox shows the place. */
@@ -152,20 +160,26 @@ public final class Service {
                 "systemd-networkd",
                 PACKAGED_NETWORK.resolveSibling("00-onlink-links.network"),
                 "[Match]\nName=" + String.join(" ", links) + "\n\n[Link]\nUnmanaged=yes\n",
-                "networkctl reload");
+                "networkctl",
+                "reload");
         hide(
                 "NetworkManager",
                 Path.of("/etc/NetworkManager/conf.d/onlink-links.conf"),
                 "[device-onlink-links]\nmatch-device=interface-name:" + String.join(",interface-name:", links)
                         + "\nmanaged=0\n",
-                "nmcli general reload conf");
+                "nmcli",
+                "general",
+                "reload",
+                "conf");
     }
 
-    private static void hide(String manager, Path file, String text, String reload) throws ExitException {
+    private static void hide(String manager, Path file, String text, String... reload) throws ExitException {
         if (Files.isDirectory(file.resolveSibling("."))) {
             Undo.note(manager, "rm -f " + file);
             HostFiles.update(file, text);
-            Programs.shell("! systemctl -q is-active " + manager + " || " + reload);
+            if (Programs.run("systemctl", "-q", "is-active", manager).succeeded()) {
+                Programs.run(reload);
+            }
         }
     }
 
@@ -208,7 +222,9 @@ public final class Service {
         }
         String directory = Problem.word(config.cni().orElseThrow().toString());
         Map<Path, String> files = cniFiles(config);
-        String found = Programs.shell("stat -c '%G %a' " + directory).output();
+        String found = Programs.run(
+                        "stat", "-c", "%G %a", config.cni().orElseThrow().toString())
+                .output();
         List<String> before =
                 List.of((found.matches("(?!" + CNI_GROUP + " )[\\w-]+ [0-7]+") ? found : "root 755").split(" ", -1));
         Undo.note(
@@ -221,10 +237,11 @@ public final class Service {
         for (Map.Entry<Path, String> file : files.entrySet()) {
             HostFiles.update(file.getKey(), file.getValue());
         }
-        Programs.shell(
-                        "systemd-sysusers onlink-cni.conf && systemd-tmpfiles --create onlink-cni.conf && systemctl daemon-reload && systemctl try-restart "
-                                + NAME)
-                .orThrow("let the service write " + directory);
+        String what = "let the service write " + directory;
+        Programs.run("systemd-sysusers", "onlink-cni.conf").orThrow(what);
+        Programs.run("systemd-tmpfiles", "--create", "onlink-cni.conf").orThrow(what);
+        Programs.run("systemctl", "daemon-reload").orThrow(what);
+        Programs.run("systemctl", "try-restart", NAME).orThrow(what);
     }
 
     /** Starts it now and at every boot. */

@@ -38,7 +38,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
             """;
 
     static Optional<HostFirewall> active() {
-        String status = Programs.shell("ufw status verbose").output();
+        String status = Programs.run("ufw", "status", "verbose").output();
         return status.contains("Status: active")
                 ? Optional.of(new Ufw(!status.contains("allow (outgoing)")))
                 : Optional.empty();
@@ -126,7 +126,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
 
     @Override
     public boolean wasOpened() {
-        return Programs.shell("ufw status").output().contains("Onlink");
+        return Programs.run("ufw", "status").output().contains("Onlink");
     }
 
     @Override

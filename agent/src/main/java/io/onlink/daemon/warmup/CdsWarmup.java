@@ -7,7 +7,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.thread.Worker;
 import io.onlink.cli.OnlinkCommand;
-import io.onlink.cli.call.ControlClient;
+import io.onlink.cli.client.ControlClient;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.Platform;
 import io.onlink.daemon.Startup;

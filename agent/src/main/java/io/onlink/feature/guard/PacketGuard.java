@@ -130,7 +130,7 @@ public final class PacketGuard implements Subsystem, GuardReadings {
         }
         String modules = setting.equals("tc") ? "-a sch_ingress cls_u32 act_gact" : "nf_tables";
         throw ExitException.unavailable(
-                "guard: this kernel cannot filter tunnel packets (" + String.join("; ", problems) + "); run 'modprobe "
+                "this kernel cannot filter tunnel packets (" + String.join("; ", problems) + "); run 'modprobe "
                         + modules
                         + "' and load any module named above, or use --guard off if your own firewall filters IPIP");
     }

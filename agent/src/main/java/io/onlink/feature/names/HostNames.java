@@ -17,6 +17,7 @@ import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.workload.NetworkFiles;
+import io.onlink.feature.workload.RootRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +37,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a line {@code ADDRESS NAME.onlink} for each host to the file {@code hosts} in the run directory.
  *
- * <p>The agent may not write {@code /etc/hosts}. While that file has other lines than it should, the agent creates
- * {@link #PENDING}. systemd then runs {@code onlink names} as root.
+ * <p>The agent may not write {@code /etc/hosts}. While that file has other lines than it should, the agent sends a
+ * {@link RootRequest}.
  */
 public final class HostNames implements Subsystem {
     private static final String FILE = "hosts";
-
-    /** An empty file in the run directory. */
-    static final String PENDING = "hosts.pending";
 
     /** How long systemd may take to copy the lines. */
     private static final Duration COPY_TIME = Duration.ofSeconds(5);
@@ -62,8 +60,8 @@ public final class HostNames implements Subsystem {
 
     private volatile @Nullable List<String> wanted;
 
-    // Of the thread.
-    private long wantedSince;
+    // Used only by the job's thread.
+    private final RootRequest request;
     private boolean copied;
 
     /** {@code self} has the subnets with this host's own addresses first. {@code paths} is asked only about peers with several subnets. */
@@ -72,6 +70,7 @@ public final class HostNames implements Subsystem {
         this.self = self;
         this.system = system;
         this.paths = paths;
+        this.request = new RootRequest(config.runDir(), COPY_TIME);
     }
 
     @Override
@@ -86,7 +85,7 @@ public final class HostNames implements Subsystem {
 
     /** The files that an agent writes into this run directory. */
     public static List<Path> files(Path runDir) {
-        return List.of(runDir.resolve(FILE), runDir.resolve(PENDING), runDir.resolve(NameService.PENDING));
+        return List.of(runDir.resolve(FILE), runDir.resolve(RootRequest.FILE));
     }
 
     private void update() {
@@ -94,7 +93,7 @@ public final class HostNames implements Subsystem {
         try {
             List<String> lines = lines(self, now.view().peers(), paths);
             lines = now.viewComplete() ? lines : withEarlier(lines);
-            write(FILE, lines);
+            write(lines);
             problem = offer(config.names() ? lines : List.of()) ? Optional.empty() : Optional.of(NOT_COPIED);
         } catch (IOException e) {
             problem = Optional.of(Code.NAMES.note("cannot update the names of the hosts: " + IoErrors.text(e)));
@@ -118,26 +117,25 @@ public final class HostNames implements Subsystem {
 
     /** Returns false if systemd has had its time, and has not copied the lines. */
     private boolean offer(List<String> lines) throws IOException {
-        boolean isNew = copied || !lines.equals(wanted);
+        if (!lines.equals(wanted)) {
+            request.renew();
+        }
         wanted = lines;
         copied = (copied && !config.names()) || system.read().equals(lines);
-        if (copied) {
-            Files.deleteIfExists(config.runDir().resolve(PENDING));
-            return true;
+        if (!copied) {
+            request.send();
         }
-        write(PENDING, List.of());
-        wantedSince = isNew ? System.nanoTime() : wantedSince;
-        boolean inTime = System.nanoTime() - wantedSince < COPY_TIME.toNanos();
-        if (inTime) {
+        boolean inTime = !request.isLate(copied);
+        if (!copied && inTime) {
             job.runWithin(COPY_TIME);
         }
         return inTime;
     }
 
-    private void write(String name, List<String> lines) throws IOException {
+    private void write(List<String> lines) throws IOException {
         // The control socket's check creates a deleted directory again, with the right permissions.
         if (Files.isDirectory(config.runDir())) {
-            NetworkFiles.write(config.runDir().resolve(name), lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
+            NetworkFiles.write(config.runDir().resolve(FILE), lines.isEmpty() ? "" : String.join("\n", lines) + "\n");
         }
     }
 

@@ -13,7 +13,7 @@ import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.workload.Network;
-import io.onlink.feature.workload.NetworkFiles;
+import io.onlink.feature.workload.RootRequest;
 import io.onlink.linux.model.KernelException;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
@@ -33,12 +33,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps dnsmasq's files current, and says if it does not run.
  *
- * <p>The agent may not start units. While dnsmasq has other files than it should, the agent creates {@link #PENDING}. systemd then
- * runs {@code onlink names} as root.
+ * <p>The agent may not start units. While dnsmasq has other files than it should, the agent sends a {@link RootRequest}.
  */
 public final class NameService implements Subsystem {
-    /** An empty file in the run directory. */
-    static final String PENDING = "dns.pending";
 
     private static final Duration CHECK = Duration.ofSeconds(5);
 
@@ -64,15 +61,16 @@ public final class NameService implements Subsystem {
     private final AtomicReference<@Nullable ReconcileResult> news = new AtomicReference<>();
     private volatile @Nullable ResolverFiles wanted;
 
-    // Of the thread.
+    // Used only by the job's thread.
     private ResolverFiles files = ResolverFiles.NONE;
-    private long workedAt = System.nanoTime();
+    private final RootRequest request;
 
     /** The arguments are those of {@link HostNames}. */
     public NameService(Config config, Peer self, Supplier<List<PathStatus>> paths, History history) {
         this.config = config;
         this.self = self;
         this.paths = paths;
+        this.request = new RootRequest(config.runDir(), PATIENCE);
         this.problems = new ProblemLog(history);
     }
 
@@ -101,11 +99,11 @@ public final class NameService implements Subsystem {
                     ? Files.exists(ResolverFiles.APPLIED)
                             && Files.readString(ResolverFiles.APPLIED).equals(files.stamp())
                     : !ResolverFiles.exist();
-            if (!applied && Files.isDirectory(config.runDir())) {
-                NetworkFiles.write(config.runDir().resolve(PENDING), "");
+            if (!applied) {
+                request.send();
             }
-            workedAt = !config.dns() || (applied && isListening()) ? System.nanoTime() : workedAt;
-            problems.update(System.nanoTime() - workedAt < PATIENCE.toNanos() ? List.of() : List.of(NOT_RUNNING));
+            problems.update(
+                    request.isLate(!config.dns() || (applied && isListening())) ? List.of(NOT_RUNNING) : List.of());
         } catch (KernelException e) {
             problems.update(List.of(Code.DNS.error("cannot keep the name server from the underlay: " + e.text())));
         } catch (IOException e) {
@@ -125,7 +123,9 @@ public final class NameService implements Subsystem {
                     config.tunnel(),
                     peers,
                     HostNames.lines(self, peers, paths));
-            workedAt = next.equals(files) || !problems.current().isEmpty() ? workedAt : System.nanoTime();
+            if (!next.equals(files) && problems.current().isEmpty()) {
+                request.renew();
+            }
             files = next;
         }
     }

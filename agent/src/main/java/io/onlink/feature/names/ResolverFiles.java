@@ -9,6 +9,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.status.Report;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.Device;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +49,16 @@ public record ResolverFiles(String settings, String hosts, String servers) {
 
     /** The dummy link with {@link Network#RESOLVER}. {@code onlink-dns.service} creates it. */
     public static final String LINK = "onlink-dns";
+
+    /** The lines of {@link #settings}. */
+    private static final String SETTING = String.join(
+            "|",
+            "bind-interfaces|local=/onlink/|cache-size=0|no-hosts|dhcp-authoritative|dhcp-fqdn",
+            "addn-hosts=/run/onlink-dns/names|servers-file=/run/onlink-dns/servers|dhcp-leasefile=/var/lib/onlink-dns/leases",
+            "domain=[\\w.-]+\\.onlink|(bridge-interface|shared-network|no-dhcp-interface)=[\\w.-]+,[\\w.*-]+",
+            "(listen-address=|dhcp-range=|dhcp-option=option:(router|dns-server)|dhcp-option-force=option:mtu)[0-9.,]+m?");
+
+    private static final int MAX_LINE = 200;
 
     /** dnsmasq would ignore a leading dot, and so take ".b" for "b". */
     private static final Pattern DNS_NAME = Pattern.compile("[a-z0-9_-]+(\\.[a-z0-9_-]+)*");
@@ -169,9 +180,29 @@ public record ResolverFiles(String settings, String hosts, String servers) {
         return Json.text(Json.object("settings", settings, "hosts", hosts, "servers", servers));
     }
 
-    /** Reads {@link #json}. */
+    /**
+     * Reads {@link #json}, and accepts only the kinds of line that this class writes. Other settings would let dnsmasq run programs.
+     *
+     * @throws IllegalArgumentException for any other line
+     */
     public static ResolverFiles parse(String json) {
         Tree files = Tree.parse(json.getBytes(StandardCharsets.UTF_8));
-        return new ResolverFiles(files.text("settings"), files.text("hosts"), files.text("servers"));
+        return new ResolverFiles(
+                checked(files.text("settings"), SETTING),
+                checked(files.text("hosts"), "[0-9a-f.:]+ [\\w.-]+\\.onlink"),
+                checked(files.text("servers"), "server=/[\\w.-]+\\.onlink/[0-9.]*"));
+    }
+
+    private static String checked(String text, String form) {
+        Pattern pattern = Pattern.compile(form);
+        for (String line : text.split("\n", -1)) {
+            // dnsmasq reads the rest of a very long line as another line.
+            if (!line.isEmpty()
+                    && (line.length() > MAX_LINE || !pattern.matcher(line).matches())) {
+                throw new IllegalArgumentException(
+                        "dnsmasq must not get the line '" + Report.clipped(line, MAX_LINE) + "'");
+            }
+        }
+        return text;
     }
 }

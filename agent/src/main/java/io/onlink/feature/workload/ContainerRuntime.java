@@ -2,6 +2,8 @@ package io.onlink.feature.workload;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
@@ -9,7 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The arguments of {@code onlink network}, and what it prints for each. */
+/**
+ * The container runtimes that {@code onlink network} supports. Each runtime describes a network in its own format, and this class
+ * writes those formats.
+ */
 public enum ContainerRuntime {
     /** Every version of Docker. */
     DOCKER,
@@ -23,12 +28,24 @@ public enum ContainerRuntime {
     /** Where Podman looks for the network. */
     public static final Path PODMAN_FILE = Path.of("/etc/containers/networks", Network.NAME + ".json");
 
+    /** The file that root writes for the service. {@link #PODMAN_FILE} is a symbolic link to it. */
+    public static final Path PODMAN_COPY = Path.of("/etc/onlink/podman.json");
+
     /** Podman requires 64 hexadecimal digits that none of its other networks has. These start with "onlink". */
     private static final String PODMAN_ID = "6f6e6c696e6b" + "0".repeat(52);
 
     /** The runtime with this {@link #label}. */
     public static Optional<ContainerRuntime> of(String label) {
         return Arrays.stream(values()).filter(one -> one.label().equals(label)).findFirst();
+    }
+
+    /** Where {@link #PODMAN_FILE} leads; empty unless it is a link that Onlink has made. */
+    public static Optional<Path> podmanTarget() {
+        try {
+            return Optional.of(Files.readSymbolicLink(PODMAN_FILE)).filter(file -> file.endsWith("podman.json"));
+        } catch (IOException noLink) {
+            return Optional.empty();
+        }
     }
 
     /** All labels, separated by commas. */
@@ -68,7 +85,7 @@ public enum ContainerRuntime {
     }
 
     /** A file, because {@code podman network create} refuses a subnet that the host has already. */
-    static String podmanFile(Network network) {
+    public static String podmanFile(Network network) {
         return """
                 {
                   "name": "%1$s",

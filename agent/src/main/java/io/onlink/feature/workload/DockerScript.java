@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The shell script that creates or updates Docker's network. It asks Docker for its version, so it works with all of them. */
-final class DockerScript {
+/**
+ * The commands that create or update Docker's network. {@code onlink network docker} prints them as a shell script, because an
+ * agent in a container cannot reach Docker. With {@code --apply}, the command runs the same parts without a shell.
+ */
+public final class DockerScript {
     private static final String OPTION = "-o com.docker.network.";
 
     private DockerScript() {}
 
     static String of(Network network) {
-        String modes = network.pools().stream()
-                .map(pool -> OPTION + mode(pool) + "=nat-unprotected")
-                .collect(Collectors.joining(" "));
         String older = network.has(Family.IPV4)
                 ? "open="
                 : "echo 'onlink: Docker needs version 28 for a network without IPv4' >&2; exit 1";
@@ -36,19 +36,32 @@ final class DockerScript {
                 esac
                 echo "Docker has the network %1$s: docker run --network %1$s"
                 """.formatted(
-                Network.NAME,
-                modes,
-                older,
-                range(network).map(part -> part + " ").orElse("")
-                        + network.pools().stream().map(pool -> pool + " ").collect(Collectors.joining())
-                        + network.bridge() + " " + network.mtu(),
-                create(network),
-                forward(network),
-                format(network));
+                        Network.NAME,
+                        String.join(" ", openToPeers(network)),
+                        older,
+                        summary(network),
+                        String.join(" \\\n  ", create(network)) + " \\\n  $open " + Network.NAME,
+                        forward(network),
+                        format(network));
+    }
+
+    /** The options without which Docker 28 and newer drop the packets of peers. Older versions refuse them. */
+    public static List<String> openToPeers(Network network) {
+        return network.pools().stream()
+                .map(pool -> OPTION + mode(pool) + "=nat-unprotected")
+                .toList();
+    }
+
+    /** What {@link #format} prints for a network that is up to date, without the mode. */
+    public static String summary(Network network) {
+        return Stream.concat(range(network).stream(), network.pools().stream())
+                        .map(prefix -> prefix + " ")
+                        .collect(Collectors.joining())
+                + network.bridge() + " " + network.mtu();
     }
 
     /** The template that prints subnets, bridge, MTU and mode of the existing network. */
-    private static String format(Network network) {
+    public static String format(Network network) {
         return "{{with index .Labels \"" + Network.RANGE_LABEL + "\"}}{{.}} {{end}}"
                 + Stream.of("bridge.name", "driver.mtu", mode(network.pools().get(0)))
                         .map(option -> "{{index .Options \"com.docker.network." + option + "\"}}")
@@ -63,7 +76,8 @@ final class DockerScript {
         return "bridge.gateway_mode_" + pool.family().name().toLowerCase(Locale.ROOT);
     }
 
-    private static String create(Network network) {
+    /** The command that creates the network, without its name, as groups of words. No value contains a space. */
+    public static List<String> create(Network network) {
         List<String> lines = new ArrayList<>();
         lines.add("docker network create" + (network.has(Family.IPV4) ? "" : " --ipv4=false")
                 + (network.has(Family.IPV6) ? " --ipv6" : ""));
@@ -73,26 +87,32 @@ final class DockerScript {
         lines.add(OPTION + "bridge.name=" + network.bridge());
         lines.add(OPTION + "driver.mtu=" + network.mtu());
         lines.add(OPTION + "bridge.enable_ip_masquerade=false");
-        lines.add("$open " + Network.NAME);
-        return String.join(" \\\n  ", lines);
+        return lines;
     }
 
     /** Older versions may set the policy DROP, and accept nothing from peers. The agent cannot write rules of iptables-legacy. */
     private static String forward(Network network) {
         StringBuilder text = new StringBuilder("if [ -z \"$open\" ]"
                 + (network.forwardRules() ? " && iptables -V 2>/dev/null | grep -q legacy" : "") + "; then\n");
-        for (Prefix pool : network.pools()) {
-            // Before version 27, Docker has no chain DOCKER-USER for IPv6.
-            String command = pool.family() == Family.IPV4 ? "iptables -%s DOCKER-USER" : "ip6tables -%s FORWARD";
-            for (Prefix overlay : pool.family().among(network.overlay())) {
-                String rule = command + " -s " + overlay + " -o " + network.bridge() + " -j ACCEPT";
-                text.append(rule.formatted("C") + " 2>/dev/null || " + rule.formatted("I") + "\n");
-            }
-        }
-        return text + "echo 'Docker accepts the mesh until the next boot; to keep that, "
+        forwardRules(network)
+                .forEach(rule -> text.append(rule.formatted("C") + " 2>/dev/null || " + rule.formatted("I") + "\n"));
+        return text + "echo '" + forwardAdvice(network) + "'\nfi\n";
+    }
+
+    /** The commands of iptables that let peers reach the containers. Each has {@code %s} for the letter of the action. */
+    public static List<String> forwardRules(Network network) {
+        // Before version 27, Docker has no chain DOCKER-USER for IPv6.
+        return network.pools().stream()
+                .flatMap(pool -> pool.family().among(network.overlay()).stream())
+                .map(overlay -> (overlay.family() == Family.IPV4 ? "iptables -%s DOCKER-USER" : "ip6tables -%s FORWARD")
+                        + " -s " + overlay + " -o " + network.bridge() + " -j ACCEPT")
+                .toList();
+    }
+
+    public static String forwardAdvice(Network network) {
+        return "Docker accepts the mesh until the next boot; to keep that, "
                 + (network.forwardRules()
                         ? "switch from iptables-legacy to iptables-nft"
-                        : "run: onlink set forward-rules=true")
-                + "'\nfi\n";
+                        : "run: onlink set forward-rules=true");
     }
 }

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The network of this host's workloads.
+ * The network in which this host's containers and guests get their addresses. The files for Docker, Podman, CNI and dnsmasq all
+ * follow from these values, so that they agree.
  *
  * @param bridge name of the bridge; empty for none
  * @param subnets all subnets of this node, in the order of the settings
@@ -38,7 +40,7 @@ public record Network(
     public static final String RANGE_LABEL = "onlink.range";
 
     /** Its name in all runtimes. */
-    static final String NAME = "onlink";
+    public static final String NAME = "onlink";
 
     /** The network by these settings, with the subnets that are set or chosen. */
     public static Network of(Config config, List<Prefix> subnets, int mtu) {
@@ -54,6 +56,25 @@ public record Network(
                 config.forwardRules(),
                 config.dns(),
                 config.dhcp());
+    }
+
+    /**
+     * The network by these settings, with the pools and the MTU in a text of {@link #environment}.
+     *
+     * @throws IllegalArgumentException if those are missing or invalid
+     */
+    public static Network ofEnvironment(Config config, String text) {
+        List<Prefix> pools =
+                values(text, "MESH_(IPV6_)?SUBNET").map(Prefix::parse).toList();
+        Optional<Integer> mtu = values(text, "MESH_MTU").map(Integer::valueOf).findFirst();
+        if (pools.isEmpty() || mtu.isEmpty()) {
+            throw new IllegalArgumentException("subnet.env lacks the subnet or the MTU");
+        }
+        return of(config, pools, mtu.get());
+    }
+
+    private static Stream<String> values(String environment, String name) {
+        return environment.lines().filter(line -> line.matches(name + "=.+")).map(line -> line.split("=", 2)[1]);
     }
 
     /** The subnets of the bridge: the first of each family. Their gateway is {@link Prefix#firstHost}. */
@@ -79,7 +100,7 @@ public record Network(
                 : Optional.empty();
     }
 
-    boolean has(Family family) {
+    public boolean has(Family family) {
         return !family.among(subnets).isEmpty();
     }
 

@@ -14,6 +14,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +24,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps rules, sysctls, {@code subnet.env} and the files for container runtimes as they should be. Not thread-safe. */
+/**
+ * Keeps what this host's workloads need beside routes: masquerading, sysctls, and the files from which container runtimes learn
+ * the subnet. Other programs can change any of these, so {@link Workloads} applies them again and again. Not thread-safe.
+ */
 public final class NetworkSetup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkSetup.class);
 
@@ -34,6 +38,8 @@ public final class NetworkSetup implements AutoCloseable {
     private final Runnable natRestored;
     private final List<File> watched = new ArrayList<>();
     private final Optional<String> acceptRa;
+    private final RootRequest request;
+    private boolean waitsForRoot;
     private boolean bridgePinned;
 
     /** Whether new workloads may get addresses. */
@@ -62,6 +68,7 @@ public final class NetworkSetup implements AutoCloseable {
         this.sysctls = new LinkSysctls(notes);
         this.files = new NetworkFiles(config.runDir(), config.stateDir());
         this.cni = config.cni();
+        this.request = new RootRequest(config.runDir(), Duration.ofSeconds(20));
         this.acceptRa = config.bridge().map(ProcFiles::acceptRa);
         Stream.of(files.environment(), files.podman(), ContainerRuntime.PODMAN_FILE)
                 .forEach(file -> watched.add(file.toFile()));
@@ -107,17 +114,14 @@ public final class NetworkSetup implements AutoCloseable {
                     .advise("run 'modprobe -a nft_compat xt_conntrack', or 'onlink set --force forward-rules=false'"));
         }
         try {
-            if (stage != Stage.CONFLICT
-                    && ContainerRuntime.PODMAN.objection(network).isEmpty()) {
-                NetworkFiles.write(files.podman(), ContainerRuntime.podmanFile(network));
-            }
-        } catch (IOException e) {
-            problems.add(Code.WORKLOAD.note("cannot write " + files.podman() + ": " + IoErrors.text(e)));
-        }
-        try {
             NetworkFiles.write(files.environment(), network.environment());
         } catch (IOException e) {
             problems.add(Code.WORKLOAD.error("cannot write " + files.environment() + ": " + IoErrors.text(e)));
+        }
+        waitsForRoot = false;
+        if (stage != Stage.CONFLICT
+                && ContainerRuntime.PODMAN.objection(network).isEmpty()) {
+            updatePodman(network).ifPresent(problems::add);
         }
         Optional<Path> file = cni.map(directory -> directory.resolve(CniFiles.CONFLIST));
         try {
@@ -141,6 +145,32 @@ public final class NetworkSetup implements AutoCloseable {
         pinBridge(network, problems);
         cni.map(directory -> CniFiles.others(directory, network)).ifPresent(problems::addAll);
         return new Result(masquerading, conflist, List.copyOf(problems));
+    }
+
+    /** Root reads {@code subnet.env} for its copy, so that file has to be current. Root also replaces a link to the agent's file. */
+    private Optional<Problem> updatePodman(Network network) {
+        String text = ContainerRuntime.podmanFile(network);
+        try {
+            NetworkFiles.write(files.podman(), text);
+            Optional<Path> target = ContainerRuntime.podmanTarget();
+            waitsForRoot = target.equals(Optional.of(ContainerRuntime.PODMAN_COPY))
+                    && !NetworkFiles.has(ContainerRuntime.PODMAN_COPY, text);
+            if (waitsForRoot || target.equals(Optional.of(files.podman()))) {
+                request.send();
+            }
+        } catch (IOException e) {
+            return Optional.of(Code.WORKLOAD.note("cannot write " + files.podman() + ": " + IoErrors.text(e)));
+        }
+        return request.isLate(!waitsForRoot)
+                ? Optional.of(Code.WORKLOAD
+                        .note("Podman's network does not have the present settings")
+                        .run("run", "onlink network podman --apply"))
+                : Optional.empty();
+    }
+
+    /** Whether {@link #apply} has to run again, to see whether root has done its part. */
+    boolean waitsForRoot() {
+        return waitsForRoot;
     }
 
     /** See {@link NetworkRules#routesAdded}. */

@@ -58,7 +58,7 @@ public final class Workloads implements Subsystem {
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
 
-    /** Of the thread. */
+    /** Used only by the job's thread. */
     private long nextCheck;
 
     private final ChangeWatch kernel = new ChangeWatch();
@@ -116,6 +116,7 @@ public final class Workloads implements Subsystem {
         WorkloadPage before = page;
         List<Long> stamps = setup.stamps();
         boolean known = news.getAndSet(false)
+                || setup.waitsForRoot()
                 || before == null
                 || !before.setup().problems().isEmpty()
                 || !stamps.equals(lastStamps);

@@ -124,12 +124,24 @@ class DoctorTest {
         });
     }
 
+    @Test
+    void fixNeverRunsTheAdviceOfTheAgent() throws Exception {
+        Path mark = directory.resolve("mark");
+        onAHost(() -> assertThat(withAgent(true, Code.NETWORKD.error("managed").run("run", "touch " + mark)))
+                .contains("touch " + mark));
+        assertThat(mark).doesNotExist();
+    }
+
     private String withAgent(Problem... problems) throws Exception {
+        return withAgent(false, problems);
+    }
+
+    private String withAgent(boolean fix, Problem... problems) throws Exception {
         String page = Stream.of(problems).map(Problem::encode).collect(Collectors.joining());
         try (HttpServer agent =
                 new HttpServer(List.of(new Endpoint("GET", "/v1/problems", false, () -> Response.lines(200, page))))) {
             agent.bindUnix(directory.resolve("onlink.sock"));
-            return doctor(false, false);
+            return doctor(fix, false);
         }
     }
 

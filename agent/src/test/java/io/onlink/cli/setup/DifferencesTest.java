@@ -11,13 +11,14 @@ class DifferencesTest {
     @Test
     void oneCommandHasTheValuesOfMostHosts() {
         Map<String, String> own = new TreeMap<>(Map.of("http", "node-ip:5115", "udp", "auto"));
-        assertThat(Differences.lines(own, List.of("udp=never", "udp=never", "udp=auto", "http=local"), true))
+        assertThat(Differences.lines(
+                        own, Map.of("udp", List.of("never", "never", "auto"), "http", List.of("local")), true))
                 .endsWith("To use those values here, run: onlink set http=127.0.0.1:5115 udp=never");
     }
 
     @Test
     void singleHostWithAnotherValueGetsNoCommand() {
-        assertThat(Differences.lines(Map.of("udp", "auto"), List.of("udp=never", "udp=auto"), true))
+        assertThat(Differences.lines(Map.of("udp", "auto"), Map.of("udp", List.of("never", "auto")), true))
                 .singleElement()
                 .asString()
                 .startsWith("note: the other hosts differ");
@@ -25,7 +26,7 @@ class DifferencesTest {
 
     @Test
     void valueOfAMemberStaysText() {
-        assertThat(Differences.lines(Map.of("udp", "auto"), List.of("udp=$(reboot)"), true))
+        assertThat(Differences.lines(Map.of("udp", "auto"), Map.of("udp", List.of("$(reboot)")), true))
                 .last()
                 .asString()
                 .endsWith("onlink set 'udp=$(reboot)'");

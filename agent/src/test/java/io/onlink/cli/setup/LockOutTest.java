@@ -86,9 +86,7 @@ class LockOutTest {
     void countComesBeforeEnforce() throws ConfigException {
         List<String> risks = LockOut.risks(config("access=off"), config("access=enforce"));
         assertThat(risks).singleElement().asString().endsWith("onlink set access=count");
-        assertThat(Risks.firstSteps(risks))
-                .as("steps that the Ansible role takes without a pause")
-                .isEmpty();
+
         assertThat(LockOut.risks(config("access=off"), config("access=count"))).isEmpty();
     }
 

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.FreshHost;
-import io.onlink.base.http.Tree;
+import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
+import io.onlink.cli.client.LiveStatus;
 import io.onlink.control.StatusJson;
 import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Advertisement;
@@ -32,12 +33,12 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PathVerdict;
 import io.onlink.core.status.PeerStatus;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,7 +121,9 @@ class RisksTest {
                 config(after),
                 Optional.of(Authority.parse(AuthorityKey.generate().publicPem())));
 
-        String found = String.join("\n", risks.certain(mesh(mesh))) + String.join("\n", risks.present(mesh(mesh)));
+        String found = Stream.concat(risks.certain(mesh(mesh)).stream(), risks.present(mesh(mesh)).stream())
+                .map(Risk::toString)
+                .collect(Collectors.joining());
 
         if (risk == null) {
             assertThat(found).isEmpty();
@@ -154,12 +157,13 @@ class RisksTest {
 
         assertThat(new Risks(config("wireguard=auto"), config("wireguard=never"), Optional.empty())
                         .present(meshWithAHome()))
+                .extracting(Risk::text)
                 .containsExactly(
                         "traffic depends on wireguard now; hosts behind shared NAT need it, so there is no safe order");
     }
 
     /** The JSON of an agent that relays for others, and reaches b through a relay. */
-    private static LivePeers live(boolean silent) {
+    private static LiveStatus live(boolean silent) {
         Peer b = new Peer(new NodeName("b"), Ipv4.parse("192.0.2.2"), List.of(Prefix.parse("10.42.2.0/24")));
         NodeStatus.Builder status = new NodeStatus.Builder(Statuses.A, true);
         status.view(new PeerView(List.of(b), List.of()), true, silent ? Map.of(b.name(), Silence.REACHABLE) : Map.of());
@@ -170,9 +174,7 @@ class RisksTest {
                         b.name(), Ip.parse("fd42::"), PathVerdict.OK, "ok", true, 1, 0, 1400, "udp+esp")),
                 "");
         status.fact("relay", "any text");
-        return new LivePeers(
-                Tree.parse(StatusJson.status(status.build()).getBytes(StandardCharsets.UTF_8)),
-                Tree.parse(StatusJson.paths(status.build()).getBytes(StandardCharsets.UTF_8)));
+        return LiveStatus.parse(StatusJson.status(status.build()), StatusJson.paths(status.build()));
     }
 
     @Test
@@ -189,10 +191,38 @@ class RisksTest {
         "bind=127.0.0.1, no peer can reach"
     })
     void clashWithARunningPeerIsCertain(String change, String reason) throws ConfigException {
-        assertThat(live(false).clashes(config("subnet=auto"), config(change)))
+        assertThat(Risks.clashes(config("subnet=auto"), config(change), live(false)))
                 .singleElement()
                 .asString()
                 .contains(reason);
-        assertThat(live(true).clashes(config("subnet=auto"), config(change))).isEmpty();
+        assertThat(Risks.clashes(config("subnet=auto"), config(change), live(true)))
+                .isEmpty();
+    }
+
+    @Test
+    void firstStepsDoNotComeFromTheWordsOfAMessage() throws ConfigException {
+        Risks.Mesh mesh = new Risks.Mesh(
+                List.of(),
+                mesh("ipip").peers(),
+                List.of(),
+                Set.of(),
+                () -> Optional.of("b is plain; first run on all hosts: onlink reset --yes"));
+        List<Risk> told =
+                new Risks(config("encrypt=prefer"), config("encrypt=require"), Optional.empty()).present(mesh);
+        List<Risk> known = new Risks(config("encrypt=off"), config("encrypt=require"), Optional.empty()).certain(mesh);
+
+        assertThat(told).extracting(Risk::kind).containsExactly(Risk.Kind.ENCRYPTION);
+        assertThat(Risk.firstSteps(told)).isEmpty();
+        assertThat(Risk.firstSteps(known)).containsExactly(List.of("set", "encrypt=prefer"));
+        assertThat(Risk.firstSteps(List.of(known.get(0), told.get(0)))).isEmpty();
+    }
+
+    @Test
+    void agentCannotNameADirectoryThatRootOpensForIt() {
+        Config.Effective told = new Config.Effective(Setting.CNI, "/etc/cron.d", "flag --cni");
+        assertThat(new SettingsInUse(Optional.empty(), List.of(told), true).mayOpenCni())
+                .isFalse();
+        assertThat(new SettingsInUse(Optional.empty(), List.of(), true).mayOpenCni())
+                .isTrue();
     }
 }

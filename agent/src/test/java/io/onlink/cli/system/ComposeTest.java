@@ -46,7 +46,9 @@ class ComposeTest {
         Map<String, Programs.Result> answers = Stream.of(installed.split(" ", -1))
                 .map(PROGRAMS::get)
                 .collect(Collectors.toMap(one -> one.get(0), one -> new Programs.Result(0, one.get(1))));
-        assertThat(Compose.command(line -> answers.getOrDefault(line, new Programs.Result(127, "")))
+        assertThat(Compose.command(
+                                line -> answers.getOrDefault(line, new Programs.Result(127, "")),
+                                program -> answers.containsKey("command -v " + program))
                         .orElse("none"))
                 .matches(command);
     }

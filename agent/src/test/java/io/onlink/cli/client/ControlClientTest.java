@@ -1,4 +1,4 @@
-package io.onlink.cli.call;
+package io.onlink.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

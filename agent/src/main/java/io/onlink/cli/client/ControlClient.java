@@ -1,4 +1,4 @@
-package io.onlink.cli.call;
+package io.onlink.cli.client;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,15 +10,26 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 
-/** Sends HTTP/1.1 requests (RFC 9112) to the agent's control socket, one per connection. */
+/**
+ * Sends HTTP/1.1 requests (RFC 9112) to the agent's control socket, one per connection. Commands use it through {@link
+ * AgentClient}. It exists because Java's HTTP client has no unix sockets, and Netty takes too long to load.
+ *
+ * <p>The agent owns the socket and writes the answers. So this class limits their size and time, and replaces the characters that
+ * could control the user's terminal.
+ */
 public final class ControlClient {
     /** The time for a complete answer. {@code leave} answers after the peers have been notified. */
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private static final byte[] END_OF_HEAD = {'\r', '\n', '\r', '\n'};
+
+    /** All control characters, except line feeds, tabs and the start of a colour (ECMA-48 section 8.3.117). */
+    private static final Pattern CONTROL = Pattern.compile("(?![\n\t]|\u001b\\[[0-9;]*m)\\p{Cc}");
 
     private final Path socket;
     private final Duration timeout;
@@ -53,6 +64,9 @@ public final class ControlClient {
      * @throws IOException if there is no answer in time, or if it is not HTTP or too long
      */
     public Reply request(String method, String path) throws IOException {
+        if (Files.isSymbolicLink(socket)) {
+            throw new IOException(socket + " is a symbolic link");
+        }
         long deadline = System.nanoTime() + timeout.toNanos();
         String head =
                 method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
@@ -136,7 +150,9 @@ public final class ControlClient {
             throw new IOException("the answer ends after " + received.length + " of " + length + " bytes");
         }
         int end = Math.min(received.length, length);
-        return new Reply(Integer.parseInt(line.substring(9)), text(received, head, end - head));
+        return new Reply(
+                Integer.parseInt(line.substring(9)),
+                CONTROL.matcher(text(received, head, end - head)).replaceAll("?"));
     }
 
     /** The length of status line, headers and the empty line after them; -1 if they are incomplete. */

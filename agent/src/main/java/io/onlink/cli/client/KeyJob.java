@@ -1,0 +1,73 @@
+package io.onlink.cli.client;
+
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.feature.rotation.protocol.Transcript;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A job for the agent that concerns the mesh key or the members. A change takes two jobs. The first job ends with a statement of what
+ * would change, and the second job gets the authority's signature of that statement.
+ *
+ * @param words the request, as {@code KeysApi} describes it
+ * @param statement the pattern of the statement. The agent must not get a signature for another order than the user has given
+ */
+public record KeyJob(String words, String statement) {
+    private static final String ROTATION = "rotate .+|" + Transcript.HOSTS_ARE_GONE;
+
+    /** A part of a job's report, which has had this number of lines. */
+    public record News(
+            int lines, List<String> output, List<String> errors, Optional<String> statement, boolean ended) {}
+
+    public static KeyJob list(boolean json) {
+        return new KeyJob("list/" + (json ? "json" : "text"), "");
+    }
+
+    public static KeyJob planRotation(boolean force, boolean signs) {
+        return new KeyJob((force ? "plan/force" : "plan/rotate") + signing(signs), ROTATION);
+    }
+
+    public static KeyJob rotate(UUID plan, String approval) {
+        return new KeyJob("rotate/" + plan + "/" + approval, "");
+    }
+
+    public static KeyJob planRemoval(NodeName host, boolean signs) {
+        return new KeyJob("describe/" + host + signing(signs), "remove " + Pattern.quote(host.text()) + " .+");
+    }
+
+    /** Unless the key is kept, this job also plans the rotation. */
+    public static KeyJob remove(NodeName host, boolean keepKey, boolean force, String approval) {
+        return new KeyJob(
+                "remove/" + host + (keepKey ? "/keep/" : force ? "/force/" : "/rotate/") + approval,
+                keepKey ? "" : ROTATION);
+    }
+
+    public static KeyJob planForgetting(boolean signs) {
+        return new KeyJob("gone" + signing(signs), "forget .+");
+    }
+
+    public static KeyJob forget(UUID plan, String approval) {
+        return new KeyJob("forget/" + plan + "/" + approval, "");
+    }
+
+    private static String signing(boolean signs) {
+        return "/" + (signs ? "signed" : KnownNode.NONE);
+    }
+
+    News news(String page, boolean ended) {
+        return new News(
+                (int) page.lines().count(),
+                lines(page, Transcript.OUTPUT).toList(),
+                lines(page, Transcript.ERROR).toList(),
+                lines(page, Transcript.STATEMENT).findFirst().map(text -> Answers.checked(text, statement)),
+                ended);
+    }
+
+    private static Stream<String> lines(String page, char kind) {
+        return page.lines().filter(line -> line.indexOf(kind) == 0).map(line -> line.substring(1));
+    }
+}

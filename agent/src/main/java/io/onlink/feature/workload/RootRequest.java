@@ -1,0 +1,48 @@
+package io.onlink.feature.workload;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * How the agent gets a file written that belongs to root, such as {@code /etc/hosts}. The agent creates an empty file in its run
+ * directory. systemd then deletes that file and runs {@code onlink names}, which asks the agent for the values and checks them.
+ *
+ * <p>All requests share the empty file. Each user of this class has its own object, which knows how long that user has waited. Not thread-safe.
+ */
+public final class RootRequest {
+    /** The name that onlink-names.path watches. */
+    public static final String FILE = "hosts.pending";
+
+    private final Path runDir;
+    private final Duration patience;
+    private OptionalLong since = OptionalLong.empty();
+
+    /** {@code patience} is how long root may take. */
+    public RootRequest(Path runDir, Duration patience) {
+        this.runDir = runDir;
+        this.patience = patience;
+    }
+
+    /** Asks for a run of {@code onlink names}. */
+    public void send() throws IOException {
+        // The control socket's check creates a deleted directory again, with the right permissions.
+        if (Files.isDirectory(runDir)) {
+            NetworkFiles.write(runDir.resolve(FILE), "");
+        }
+    }
+
+    /** Notes whether the work is done. Returns true if it has been open for too long. */
+    public boolean isLate(boolean done) {
+        long now = System.nanoTime();
+        since = done ? OptionalLong.empty() : OptionalLong.of(since.orElse(now));
+        return now - since.orElse(now) >= patience.toNanos();
+    }
+
+    /** The work has changed, so root gets its full time again. */
+    public void renew() {
+        since = OptionalLong.empty();
+    }
+}
