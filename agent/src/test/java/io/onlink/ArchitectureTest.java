@@ -11,8 +11,11 @@ import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.Architectures;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.Printout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -372,11 +375,17 @@ class ArchitectureTest {
                 .containsExactly("Programs", "Undo");
     }
 
-    /** AgentCommands reads the text only to remove its colours. */
+    /** Other text could reach a shell as the argument of an allowed class. */
     @Test
     void textForPeopleIsOnlyPrinted() {
-        assertThat(users(target -> target.getFullName().endsWith(".Printout.text()")))
-                .containsExactly("AgentCommands");
+        assertThat(MAIN.get(Printout.class).getMethod("text").getAccessesToSelf())
+                .extracting(access -> access.getOrigin().getName())
+                .containsOnly("coloured");
+        assertThat(MAIN.get(AgentClient.class).getMethods())
+                .filteredOn(method -> method.getModifiers().contains(JavaModifier.PUBLIC)
+                        && method.getReturnType().getName().contains("java.lang.String"))
+                .extracting(JavaCodeUnit::getName)
+                .containsOnly("names", "objectionToRequire", "settingsOfMembers");
     }
 
     private static List<String> sourcesWith(String folder, String pattern) throws IOException {

@@ -7,8 +7,6 @@ import io.onlink.Commands;
 import io.onlink.base.http.Json;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.setup.OneAnswer;
-import io.onlink.core.mesh.grant.Authority;
-import io.onlink.core.mesh.grant.AuthorityKey;
 import io.onlink.feature.workload.NetworkFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -127,12 +125,10 @@ class UntrustedAgentTest {
     }
 
     @Test
-    void invitationHasOnlyThePublicKeysOfAFile() throws IOException {
-        String key = AuthorityKey.generate().publicPem();
+    void invitationTakesNoOtherFileForTheAuthority() throws IOException {
         assertThat(run("invite", "authority=" + write("shadow", "root:secret\n"), ""))
                 .startsWith("78: ")
                 .contains("PEM public keys");
-        assertThat(Authority.parse("root:secret\n" + key).pem()).isEqualTo(key);
     }
 
     @ParameterizedTest

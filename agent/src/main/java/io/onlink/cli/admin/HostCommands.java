@@ -15,13 +15,13 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
-import io.onlink.cli.system.PodmanNetwork;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Service;
 import io.onlink.core.mesh.Feature;
@@ -36,7 +36,6 @@ import io.onlink.feature.kubernetes.Preparation;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.ResolverFiles;
-import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.host.preflight.BootSettings;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.EarlyAccess;
@@ -97,13 +96,7 @@ public final class HostCommands {
         if (dns.isPresent() && agent.location().isDefault() && Service.isInstalled()) {
             ResolverService.apply(dns.get(), call.streams().err());
         }
-        if (agent.location().isDefault() && PodmanNetwork.isMaintained()) {
-            try {
-                PodmanNetwork.connect(agent.network(ContainerRuntime.PODMAN), agent.location());
-            } catch (ExitException e) {
-                call.streams().err().println("onlink: warning: Podman's network stays as it is: " + e.text());
-            }
-        }
+        AgentCommands.updatePodman(agent, call.streams().err());
         writeNames(agent.names());
         return 0;
     }

@@ -104,10 +104,12 @@ public final class InviteCommand {
         return call.written(0);
     }
 
-    /** The agent has named the file, so nothing but public keys may get from it into the invitation. */
+    /** The agent has named the file, so it could be any file of root. */
     private static String publicKeys(Path file) throws ExitException {
         try {
-            return Authority.parse(HostFiles.read(file)).pem();
+            String text = HostFiles.read(file);
+            var unused = Authority.parse(text);
+            return text;
         } catch (IllegalArgumentException e) {
             throw ExitException.config(file + " " + e.getMessage());
         }

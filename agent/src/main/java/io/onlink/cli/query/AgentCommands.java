@@ -11,6 +11,7 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.LiveStatus;
 import io.onlink.cli.client.Printout;
+import io.onlink.cli.system.PodmanNetwork;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.control.StatusTable;
@@ -19,6 +20,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -144,6 +146,17 @@ public final class AgentCommands {
         return call.written(0);
     }
 
+    /** Gives Podman's network the agent's present values. After a failure, the agent asks again. */
+    public static void updatePodman(AgentClient agent, PrintStream err) {
+        try {
+            if (PodmanNetwork.isMaintained(agent.location())) {
+                PodmanNetwork.connect(agent.network(ContainerRuntime.PODMAN), agent.location());
+            }
+        } catch (ExitException e) {
+            err.println("onlink: warning: Podman's network stays as it is: " + e.text());
+        }
+    }
+
     /** Returns when the agent has its new subnet, because a restart before that would bring the old one back. */
     public static int renumber(Invocation call) throws ConfigException, ExitException {
         AgentClient agent = AgentLookup.find(call);
@@ -161,6 +174,7 @@ public final class AgentCommands {
                             },
                             AgentWait.PATIENCE)
                     .forEach(call.out()::println);
+            updatePodman(agent, call.streams().err());
         }
         return 0;
     }

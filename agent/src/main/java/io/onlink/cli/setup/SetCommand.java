@@ -12,6 +12,7 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.Answers;
+import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.system.HostFiles;
@@ -246,6 +247,9 @@ public final class SetCommand {
         Optional<Network> network = SettingsAdvice.network(before);
         // Missing peers are no reason to send plain text again.
         change.run(edit, force || after.encrypt().compareTo(before.encrypt()) > 0);
+        if (network.isPresent()) {
+            AgentCommands.updatePodman(AgentClient.at(after.location()), out);
+        }
         SettingsAdvice.containers(network, after).ifPresent(out::println);
         Runtimes.rangeProblem(after).ifPresent(problem -> out.println("note: " + problem));
         AgentClient.at(after.location()).problems().stream()

@@ -7,7 +7,6 @@ import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * The network {@code onlink} of Podman. Podman finds it through a symbolic link, whose target follows the subnet and the MTU.
@@ -18,13 +17,22 @@ import java.util.Optional;
 public final class PodmanNetwork {
     private PodmanNetwork() {}
 
-    /** Whether Onlink has created the network. A file that the user has written stays as it is. */
-    public static boolean isMaintained() {
-        return ContainerRuntime.podmanTarget().isPresent();
+    /** Whether root has to keep the network current for this agent. A file that the user has written stays as it is. */
+    public static boolean isMaintained(AgentLocation agent) {
+        return agent.isDefault() && ContainerRuntime.podmanTarget().isPresent();
     }
 
     /** Creates or updates the network, and returns what to tell the user. */
     public static String connect(Network network, AgentLocation agent) throws ExitException {
+        // The unit and a command may both get here.
+        SettingsLock lock = SettingsLock.take(Path.of("/run/podman.json"), SettingsLock.PATIENCE, System.err);
+        try (lock) {
+            write(network, agent);
+        }
+        return "Podman has the network onlink: podman run --network onlink";
+    }
+
+    private static void write(Network network, AgentLocation agent) throws ExitException {
         // Podman needs the file to stop a container, and the link's target goes with the agent's state.
         Undo.note("podman", """
                 file=%s
@@ -36,13 +44,10 @@ public final class PodmanNetwork {
                 rm -f "$file" %s""".formatted(ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY));
 
         Path target = new NetworkFiles(agent.runDir(), agent.stateDir()).podman();
-        // An agent cannot get its own file back by ending its service at this moment.
-        boolean checked = ContainerRuntime.podmanTarget().equals(Optional.of(ContainerRuntime.PODMAN_COPY));
-        if (checked || (agent.isDefault() && Service.isActive()) || !Files.exists(target)) {
+        if ((agent.isDefault() && Service.isInstalled()) || !Files.exists(target)) {
             target = ContainerRuntime.PODMAN_COPY;
             HostFiles.update(target, ContainerRuntime.podmanFile(network));
         }
         HostFiles.link(ContainerRuntime.PODMAN_FILE, target);
-        return "Podman has the network onlink: podman run --network onlink";
     }
 }

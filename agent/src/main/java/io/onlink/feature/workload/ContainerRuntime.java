@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -39,10 +40,11 @@ public enum ContainerRuntime {
         return Arrays.stream(values()).filter(one -> one.label().equals(label)).findFirst();
     }
 
-    /** Where {@link #PODMAN_FILE} leads; empty unless it is a link that Onlink has made. */
+    /** Where {@link #PODMAN_FILE} leads; empty unless it is a link that Onlink has made for the service. */
     public static Optional<Path> podmanTarget() {
         try {
-            return Optional.of(Files.readSymbolicLink(PODMAN_FILE)).filter(file -> file.endsWith("podman.json"));
+            return Optional.of(Files.readSymbolicLink(PODMAN_FILE))
+                    .filter(List.of(PODMAN_COPY, Path.of("/var/lib/onlink/podman.json"))::contains);
         } catch (IOException noLink) {
             return Optional.empty();
         }

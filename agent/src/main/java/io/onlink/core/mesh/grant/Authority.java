@@ -14,7 +14,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,11 +77,6 @@ public final class Authority {
             throw new IllegalArgumentException("contains a key that is not an Ed25519 public key", e);
         }
         return new Authority(keys);
-    }
-
-    /** The keys in the format that {@link #parse} reads. */
-    public String pem() {
-        return keys.stream().map(key -> Pem.encode(LABEL, key.getEncoded())).collect(Collectors.joining());
     }
 
     /** Verifies the token and parses its grant. */
