@@ -150,7 +150,7 @@ public final class AgentCommands {
     public static void updatePodman(AgentClient agent, PrintStream err) {
         try {
             if (PodmanNetwork.isMaintained(agent.location())) {
-                PodmanNetwork.connect(agent.network(ContainerRuntime.PODMAN), agent.location());
+                PodmanNetwork.update(agent.network(ContainerRuntime.PODMAN));
             }
         } catch (ExitException e) {
             err.println("onlink: warning: Podman's network stays as it is: " + e.text());

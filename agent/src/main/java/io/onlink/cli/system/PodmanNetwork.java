@@ -5,8 +5,10 @@ import io.onlink.base.error.ExitException;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkFiles;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The network {@code onlink} of Podman. Podman finds it through a symbolic link, whose target follows the subnet and the MTU.
@@ -17,22 +19,52 @@ import java.nio.file.Path;
 public final class PodmanNetwork {
     private PodmanNetwork() {}
 
-    /** Whether root has to keep the network current for this agent. A file that the user has written stays as it is. */
+    /** Whether root has to keep the network current for this agent. */
     public static boolean isMaintained(AgentLocation agent) {
-        return agent.isDefault() && ContainerRuntime.podmanTarget().isPresent();
+        return agent.isDefault() && Files.exists(ContainerRuntime.PODMAN_UNDO) && Service.isInstalled();
     }
 
-    /** Creates or updates the network, and returns what to tell the user. */
-    public static String connect(Network network, AgentLocation agent) throws ExitException {
+    /** Updates root's copy. A network that the user has deleted or replaced stays as it is. */
+    public static void update(Network network) throws ExitException {
+        write(ContainerRuntime.podmanFile(network), false);
+    }
+
+    private static void write(String text, boolean create) throws ExitException {
         // The unit and a command may both get here.
         SettingsLock lock = SettingsLock.take(Path.of("/run/podman.json"), SettingsLock.PATIENCE, System.err);
         try (lock) {
-            write(network, agent);
+            boolean linked = isLinked();
+            HostFiles.update(ContainerRuntime.PODMAN_COPY, text);
+            if (linked || create) {
+                noteUndo();
+                HostFiles.link(ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY);
+            }
+        }
+    }
+
+    /** Version 0.5.0 links to the file of the agent. */
+    private static boolean isLinked() {
+        try {
+            return List.of(ContainerRuntime.PODMAN_COPY, Path.of("/var/lib/onlink/podman.json"))
+                    .contains(Files.readSymbolicLink(ContainerRuntime.PODMAN_FILE));
+        } catch (IOException noLink) {
+            return false;
+        }
+    }
+
+    /** Creates or updates the network, and returns what to tell the user. */
+    static String connect(Network network, AgentLocation agent) throws ExitException {
+        Path ofAgent = new NetworkFiles(agent.runDir(), agent.stateDir()).podman();
+        if ((agent.isDefault() && Service.isInstalled()) || !Files.exists(ofAgent)) {
+            write(ContainerRuntime.podmanFile(network), true);
+        } else {
+            noteUndo();
+            HostFiles.link(ContainerRuntime.PODMAN_FILE, ofAgent);
         }
         return "Podman has the network onlink: podman run --network onlink";
     }
 
-    private static void write(Network network, AgentLocation agent) throws ExitException {
+    private static void noteUndo() throws ExitException {
         // Podman needs the file to stop a container, and the link's target goes with the agent's state.
         Undo.note("podman", """
                 file=%s
@@ -42,12 +74,5 @@ public final class PodmanNetwork {
                   exit 1
                 fi
                 rm -f "$file" %s""".formatted(ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY));
-
-        Path target = new NetworkFiles(agent.runDir(), agent.stateDir()).podman();
-        if ((agent.isDefault() && Service.isInstalled()) || !Files.exists(target)) {
-            target = ContainerRuntime.PODMAN_COPY;
-            HostFiles.update(target, ContainerRuntime.podmanFile(network));
-        }
-        HostFiles.link(ContainerRuntime.PODMAN_FILE, target);
     }
 }

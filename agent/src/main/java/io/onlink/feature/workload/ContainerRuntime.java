@@ -2,11 +2,8 @@ package io.onlink.feature.workload;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -32,22 +29,15 @@ public enum ContainerRuntime {
     /** The file that root writes for the service. {@link #PODMAN_FILE} is a symbolic link to it. */
     public static final Path PODMAN_COPY = Path.of("/etc/onlink/podman.json");
 
+    /** Exists if a command has created Podman's network. The agent cannot see the network, because only root may read Podman's directory. */
+    public static final Path PODMAN_UNDO = Path.of("/etc/onlink/undo/podman");
+
     /** Podman requires 64 hexadecimal digits that none of its other networks has. These start with "onlink". */
     private static final String PODMAN_ID = "6f6e6c696e6b" + "0".repeat(52);
 
     /** The runtime with this {@link #label}. */
     public static Optional<ContainerRuntime> of(String label) {
         return Arrays.stream(values()).filter(one -> one.label().equals(label)).findFirst();
-    }
-
-    /** Where {@link #PODMAN_FILE} leads; empty unless it is a link that Onlink has made for the service. */
-    public static Optional<Path> podmanTarget() {
-        try {
-            return Optional.of(Files.readSymbolicLink(PODMAN_FILE))
-                    .filter(List.of(PODMAN_COPY, Path.of("/var/lib/onlink/podman.json"))::contains);
-        } catch (IOException noLink) {
-            return Optional.empty();
-        }
     }
 
     /** All labels, separated by commas. */

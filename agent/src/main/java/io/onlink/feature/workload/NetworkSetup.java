@@ -39,6 +39,7 @@ public final class NetworkSetup implements AutoCloseable {
     private final List<File> watched = new ArrayList<>();
     private final Optional<String> acceptRa;
     private final RootRequest request;
+    private final boolean isService;
     private boolean waitsForRoot;
     private boolean bridgePinned;
 
@@ -68,9 +69,10 @@ public final class NetworkSetup implements AutoCloseable {
         this.sysctls = new LinkSysctls(notes);
         this.files = new NetworkFiles(config.runDir(), config.stateDir());
         this.cni = config.cni();
+        this.isService = config.location().isDefault();
         this.request = new RootRequest(config.runDir(), Duration.ofSeconds(20));
         this.acceptRa = config.bridge().map(ProcFiles::acceptRa);
-        Stream.of(files.environment(), files.podman(), ContainerRuntime.PODMAN_FILE)
+        Stream.of(files.environment(), files.podman(), ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY)
                 .forEach(file -> watched.add(file.toFile()));
         cni.ifPresent(directory -> Collections.addAll(
                 watched,
@@ -100,7 +102,9 @@ public final class NetworkSetup implements AutoCloseable {
             // Only behind the rule that keeps workloads from this host's loopback.
             if (masquerading
                     && !network.bridge().isEmpty()
-                    && (Files.exists(ContainerRuntime.PODMAN_FILE) || rules.seesPodman())) {
+                    && (Files.exists(ContainerRuntime.PODMAN_FILE)
+                            || Files.exists(ContainerRuntime.PODMAN_COPY)
+                            || rules.seesPodman())) {
                 problems.addAll(sysctls.routeLoopback(network.bridge()));
             }
         } catch (KernelException e) {
@@ -147,15 +151,16 @@ public final class NetworkSetup implements AutoCloseable {
         return new Result(masquerading, conflist, List.copyOf(problems));
     }
 
-    /** Root reads {@code subnet.env} for its copy, so that file has to be current. Root also replaces a link to the agent's file. */
+    /** Root reads {@code subnet.env} for its copy, so that file has to be current. The copy is missing after an upgrade, and without systemd. */
     private Optional<Problem> updatePodman(Network network) {
         String text = ContainerRuntime.podmanFile(network);
         try {
             NetworkFiles.write(files.podman(), text);
-            Optional<Path> target = ContainerRuntime.podmanTarget();
-            waitsForRoot = target.equals(Optional.of(ContainerRuntime.PODMAN_COPY))
+            boolean outdated = isService
+                    && Files.exists(ContainerRuntime.PODMAN_UNDO)
                     && !NetworkFiles.has(ContainerRuntime.PODMAN_COPY, text);
-            if (waitsForRoot || target.equals(Optional.of(files.podman()))) {
+            waitsForRoot = outdated && Files.exists(ContainerRuntime.PODMAN_COPY);
+            if (outdated) {
                 request.send();
             }
         } catch (IOException e) {
