@@ -9,6 +9,9 @@ import io.onlink.core.status.DropReason;
 import io.onlink.feature.guard.nft.NftGuard;
 import io.onlink.feature.guard.nft.OldKernel;
 import io.onlink.feature.guard.rules.OwnSources;
+import io.onlink.linux.model.ContainerBridges;
+import io.onlink.linux.nft.DropLog;
+import io.onlink.linux.nft.TableNames;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,7 +30,9 @@ class SourceMatrixTest {
                     .map(Prefix::parse)
                     .toList(),
             List.of(new OwnSources.Card("wlan0", Prefix.parse("192.168.75.0/24"))),
-            List.of(Prefix.parse("10.42.0.0/16")));
+            List.of(Prefix.parse("10.42.0.0/16")),
+            List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("fd42:1::/64")),
+            new ContainerBridges(List.of("br-+"), List.of("br-lan")));
 
     private static final String NETWORK = """
             address add 192.0.2.1/24 dev eth0
@@ -52,6 +57,10 @@ class SourceMatrixTest {
             wlan0 10.42.1.9     10.43.2.2    drops
             eth1  10.42.1.9     10.42.3.2    drops
             eth0  10.42.1.9     192.0.2.1    drops
+            br-lan 10.42.1.8    10.43.2.2    drops
+            br-1a 192.168.75.20 10.43.2.2    drops
+            br-1a 10.42.1.7     10.43.2.2    forwards
+            br-1a fd42:1::7     fd42:2::2    forwards
             mybr0 10.42.1.9     10.43.2.2    forwards
             mybr0 fd42:1::9     fd42:2::2    forwards
             mybr0 10.42.1.9     10.42.3.2    forwards
@@ -76,11 +85,13 @@ class SourceMatrixTest {
                     Tun wlan0 = new Tun("wlan0");
                     Tun mybr0 = new Tun("mybr0");
                     Tun tap0 = new Tun("tap0");
+                    Tun project = new Tun("br-1a");
+                    Tun lan = new Tun("br-lan");
                     Tun mesh0 = new Tun("mesh0");
                     Tun link = new Tun("ol-link")) {
                 Map<String, Tun> links = Map.of(
                         "eth0", eth0, "eth1", eth1, "wlan0", wlan0, "mybr0", mybr0, "tap0", tap0, "mesh0", mesh0,
-                        "ol-link", link);
+                        "ol-link", link, "br-1a", project, "br-lan", lan);
                 Namespace.feed("ip -batch -", NETWORK);
                 // The host forwards all ports of its node IP to a peer's workload.
                 Namespace.feed("nft -f -", """
@@ -101,7 +112,9 @@ class SourceMatrixTest {
                     boolean passed = run("nft reset counter inet behind passed").contains("packets 1 ");
                     assertThat(passed ? "forwards" : "drops").as(line).isEqualTo(words[3]);
                 }
-                assertThat(guard.counts(false).dropped()).containsEntry(DropReason.SPOOFED, 7L);
+                assertThat(guard.counts(false).dropped()).containsEntry(DropReason.SPOOFED, 9L);
+                assertThat(DropLog.read(TableNames.SOURCES))
+                        .hasToString("[10.42.1.8, 10.42.1.9, 192.168.75.20, fd42:1::9]");
             }
         });
     }

@@ -3,6 +3,7 @@ package io.onlink.cli.system;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.Device;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +102,11 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
 
     private static List<String> nameService(Openings needed, String way) {
         List<String> rules = new ArrayList<>();
+        if (needed.dns() && way.equals("input")) {
+            // Containers ask from any of their networks. The table of the name server keeps other machines out.
+            Stream.of("udp", "tcp")
+                    .forEach(protocol -> rules.add("input -d " + Network.RESOLVER + " -p " + protocol + " --dport 53"));
+        }
         for (String link : needed.dns() ? needed.forwarded() : List.<String>of()) {
             String packets = way + " -" + way.charAt(0) + " " + link + " -p ";
             if (needed.tunnels().contains(link)) {

@@ -11,6 +11,7 @@ import io.onlink.feature.guard.rules.Guard;
 import io.onlink.feature.guard.rules.OwnSources;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.BridgePort;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -26,6 +27,8 @@ final class SourceCheck implements Protection {
     private static final Logger LOG = LoggerFactory.getLogger(SourceCheck.class);
 
     private final Guard guard;
+    private final String bridge;
+    private final List<Prefix> subnets;
     private final List<Prefix> own;
     private final List<Prefix> lans;
     private final List<Prefix> direct;
@@ -36,6 +39,8 @@ final class SourceCheck implements Protection {
 
     SourceCheck(Guard guard, Config config, List<Prefix> subnets) {
         this.guard = guard;
+        this.bridge = config.bridge().orElse("");
+        this.subnets = subnets;
         this.lans = config.lans();
         this.own = Stream.concat(subnets.stream(), lans.stream()).toList();
         this.direct = config.carriers().direct() == CarrierSettings.Direct.AUTO
@@ -51,16 +56,17 @@ final class SourceCheck implements Protection {
                         .map(network -> new OwnSources.Card(link.name(), network)))
                 .distinct()
                 .toList();
-        OwnSources sources = new OwnSources(own, cards, direct);
         try {
+            OwnSources sources = new OwnSources(
+                    own, cards, direct, subnets, BridgePort.containerBridges(dump.links(), bridge, dump.gateways()));
             boolean written = guard.checkSources(sources);
             repaired = written && sources.equals(last);
             problem = written ? Optional.empty() : problem;
+            last = sources;
         } catch (KernelException e) {
             repaired = false;
             report(e);
         }
-        last = sources;
     }
 
     private void report(KernelException refusal) {

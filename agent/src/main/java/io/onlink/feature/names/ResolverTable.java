@@ -7,9 +7,11 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkRules;
+import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.nft.DropLog;
 import io.onlink.linux.nft.NftChain;
 import io.onlink.linux.nft.NftExpression;
 import io.onlink.linux.nft.NftMatch;
@@ -27,15 +29,16 @@ import java.util.stream.Stream;
  * The table {@code inet onlink-dns}, which keeps the name server from the underlay. Linux accepts a packet for any of its addresses on
  * any link (RFC 1122 section 3.3.4.2).
  */
-final class ResolverTable {
+public final class ResolverTable {
     private static final NftChain INPUT = new NftChain("input", NftUapi.NF_INET_LOCAL_IN, 0);
     private static final String QUERY = "query";
+    private static final String CONTAINERS = "containers";
     private static final List<Outer> DNS = List.of(new Outer(17, 53), new Outer(6, 53));
 
     private ResolverTable() {}
 
     /** Writes the table unless the kernel has exactly this one. */
-    static void ensure(Config config, Ip tunnelAddress) throws KernelException {
+    public static void ensure(Config config, Ip tunnelAddress, ContainerBridges bridges) throws KernelException {
         List<NftRule> rules = new ArrayList<>();
         for (Ip address : List.of(Network.RESOLVER, tunnelAddress)) {
             for (Outer port : DNS) {
@@ -53,10 +56,14 @@ final class ResolverTable {
                 .map(prefix -> NftMatch.family(Family.IPV4).within(NftMatch.source(Family.IPV4, 0), prefix));
         Stream.concat(links, direct)
                 .forEach(match -> rules.add(new NftRule(QUERY, match.accept().steps())));
+        rules.add(new NftRule(QUERY, List.of(NftExpression.jump(CONTAINERS))));
+        rules.add(new NftRule(QUERY, DropLog.add(Family.IPV4).steps()));
         rules.add(new NftRule(QUERY, List.of(NftExpression.DROP)));
+        NftMatch.from(bridges, NftExpression.ACCEPT)
+                .forEach(match -> rules.add(new NftRule(CONTAINERS, match.steps())));
         try (NetlinkConnection connection = OwnedTable.connect()) {
             OwnedTable.of(connection, TableNames.DNS)
-                    .ensure(new NftTable(List.of(INPUT), List.of(QUERY), Map.of(), rules, Map.of()));
+                    .ensure(new NftTable(List.of(INPUT), List.of(QUERY, CONTAINERS), DropLog.sets(), rules, Map.of()));
         }
     }
 }

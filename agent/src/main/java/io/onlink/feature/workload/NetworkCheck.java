@@ -93,6 +93,32 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .toList();
     }
 
+    /** Names the workloads whose packets the packet guard or the name server's table has dropped. The arguments are their {@link DropLog}s. */
+    List<Problem> drops(List<Ip> intoMesh, List<Ip> queries) {
+        List<String> senders = intoMesh.stream()
+                .filter(source -> contains(network.subnets(), source))
+                .map(Ip::toString)
+                .toList();
+        List<String> clients = links.stream()
+                .filter(link -> link.kind().equals("bridge"))
+                .flatMap(link -> queries.stream()
+                        .filter(source -> link.networks().anyMatch(prefix -> prefix.contains(source)))
+                        .map(source -> source + " on " + link.name()))
+                .toList();
+        String advice = "if the sender is a workload, give it its default route through "
+                + (network.bridge().isEmpty() ? "its link in the mesh" : network.bridge());
+        return Stream.concat(
+                        named(senders)
+                                .map(names -> "the packet guard has dropped packets from " + names
+                                        + ", which came on the wrong link"),
+                        named(clients)
+                                .map(names -> "the name server has ignored " + names
+                                        + ", because that bridge has other ports than containers"))
+                .map(text ->
+                        Code.WORKLOAD.note("in the last ten minutes, " + text).advise(advice))
+                .toList();
+    }
+
     /** Addresses in the overlay that are not this node's: containers keep theirs when the node gets another subnet. */
     private Stream<Problem> wrongAddresses() {
         List<String> wrong = new ArrayList<>();

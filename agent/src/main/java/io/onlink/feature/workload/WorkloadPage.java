@@ -15,6 +15,8 @@ import io.onlink.feature.workload.NetworkSetup.Stage;
 import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
+import io.onlink.linux.nft.DropLog;
+import io.onlink.linux.nft.TableNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +122,8 @@ public record WorkloadPage(
             NetworkCheck check = NetworkCheck.read(network, links);
             reader.accept(check);
             problems.addAll(check.problems());
+            problems.addAll(check.drops(
+                    DropLog.read(TableNames.SOURCES), network.dns() ? DropLog.read(TableNames.DNS) : List.of()));
         } catch (KernelException e) {
             problems.add(Code.WORKLOAD.note(e.text()));
         }

@@ -13,6 +13,7 @@ import static io.onlink.linux.nft.NftExpression.lookup;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The expressions of a rule in a table of the family inet, built from left to right. Immutable. */
 public record NftMatch(List<NftExpression> steps) {
@@ -39,6 +41,15 @@ public record NftMatch(List<NftExpression> steps) {
                 family(Family.IPV4).then(NftExpression.PROTOCOL, compareU8(Comparison.EQ, outer.protocol()));
         String port = HexFormat.of().toHexDigits((short) outer.port());
         return outer.port() == 0 ? protocol : protocol.then(loadPort(), compare(Comparison.EQ, port));
+    }
+
+    /** The rules of a chain that gives this verdict to the packets from these bridges, and returns all others. */
+    public static Stream<NftMatch> from(ContainerBridges bridges, NftExpression verdict) {
+        return Stream.concat(
+                bridges.except().stream()
+                        .map(link -> ANY.named(NftUapi.NFT_META_IIFNAME, link).then(NftExpression.RETURN)),
+                bridges.names().stream()
+                        .map(link -> ANY.named(NftUapi.NFT_META_IIFNAME, link).then(verdict)));
     }
 
     /** Packets that arrive on a link with this name or kind. */

@@ -1,15 +1,21 @@
 package io.onlink.linux.rtnetlink;
 
 import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +32,11 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
     /** From {@code linux/if_addr.h}, since Linux 4.20. */
     private static final int IFA_TARGET_NETNSID = 10;
 
+    /** Docker attaches such a port before it moves the other end into the container. */
+    private static final String RUNTIME_PORT = "veth[0-9a-f]{7}";
+
     /** A port, and where its other end is; {@code namespace} is negative if that is not in another one. */
-    private record Veth(LinkMessage link, int namespace, int peerIndex) {}
+    private record Veth(LinkMessage link, int master, int namespace, int peerIndex) {}
 
     /** The ports of a bridge in the calling thread's network namespace; none if it does not exist. Needs CAP_NET_ADMIN. */
     public static List<BridgePort> of(String bridge) throws KernelException {
@@ -48,12 +57,55 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
         }
     }
 
+    /**
+     * Finds the bridges whose ports all lead to other network namespaces.
+     *
+     * @param own the bridge of the mesh, which is left out
+     * @param underlay addresses in networks with other machines. On a host that is a container itself, the uplink is a veth too
+     */
+    public static ContainerBridges containerBridges(List<Link> links, String own, Collection<Ipv4> underlay)
+            throws KernelException {
+        List<Link> candidates = links.stream()
+                .filter(link -> !link.name().equals(own)
+                        && (link.kind().equals("bridge") || ContainerBridges.hasUsualName(link.name())))
+                .toList();
+        List<Veth> all = candidates.isEmpty() ? List.of() : allLinks();
+        Map<String, Integer> indexes = all.stream()
+                .collect(Collectors.toMap(one -> one.link.name(), one -> one.link.index(), (first, last) -> last));
+        List<String> names = new ArrayList<>(ContainerBridges.USUAL.names());
+        List<String> except = new ArrayList<>();
+        for (Link link : candidates) {
+            int index = indexes.getOrDefault(link.name(), Integer.MIN_VALUE);
+            List<Veth> ports = all.stream().filter(one -> one.master == index).toList();
+            boolean inside = link.kind().equals("bridge")
+                    && ports.stream()
+                            .allMatch(port -> port.namespace >= 0
+                                    || (port.link.kind().equals("veth")
+                                            && port.link.name().matches(RUNTIME_PORT)))
+                    && link.networks().noneMatch(network -> underlay.stream().anyMatch(network::contains));
+            boolean usual = ContainerBridges.hasUsualName(link.name());
+            if (usual && !inside) {
+                except.add(link.name());
+            } else if (!usual && inside && ports.stream().anyMatch(port -> port.namespace >= 0)) {
+                names.add(link.name());
+            }
+        }
+        return new ContainerBridges(names, except);
+    }
+
+    private static List<Veth> allLinks() throws KernelException {
+        try (NetlinkConnection connection = NetlinkConnection.open()) {
+            LinkMessage.requestDump(connection.request());
+            return connection.dump(Uapi.RTM_NEWLINK, BridgePort::veth).orThrow("list the links");
+        }
+    }
+
     private static Veth veth(MessageReader message) throws NetlinkException {
         LinkMessage link = LinkMessage.decode(message);
         AttributeReader attributes = message.attributes(IFINFOMSG_BYTES);
         int namespace = link.kind().equals("veth") && attributes.find(Uapi.IFLA_LINK_NETNSID) ? attributes.u32() : -1;
         int peerIndex = attributes.find(Uapi.IFLA_LINK) ? attributes.u32() : link.index();
-        return new Veth(link, namespace, peerIndex);
+        return new Veth(link, LinkMessage.master(message), namespace, peerIndex);
     }
 
     /** None if the container has just ended. */

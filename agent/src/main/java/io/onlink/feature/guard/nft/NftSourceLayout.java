@@ -6,10 +6,12 @@ import static io.onlink.linux.nft.NftExpression.loadMeta;
 import static io.onlink.linux.nft.NftExpression.loadReversePath;
 import static io.onlink.linux.nft.NftMatch.ANY;
 
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.DropReason;
 import io.onlink.feature.guard.rules.OwnSources;
 import io.onlink.linux.model.Device;
+import io.onlink.linux.nft.DropLog;
 import io.onlink.linux.nft.NftChain;
 import io.onlink.linux.nft.NftExpression;
 import io.onlink.linux.nft.NftExpression.Comparison;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * The table {@code inet onlink-sources}. It applies strict reverse path filtering (RFC 3704 section 2.2) to the packets that this host
@@ -35,6 +38,8 @@ enum NftSourceLayout {
 
     private static final String BASE = "forwarded";
     private static final String WRONG_LINK = "wrong-link";
+    private static final String CONTAINERS = "containers";
+    private static final String REFUSE = "refuse";
 
     private final int hook;
 
@@ -60,17 +65,21 @@ enum NftSourceLayout {
                             .named(NftUapi.NFT_META_IIFNAME, card.link())
                             .accept());
         }
+        own.subnets().forEach(subnet -> add.accept(WRONG_LINK, from(subnet).then(NftExpression.jump(CONTAINERS))));
+        NftMatch.from(own.bridges(), NftExpression.ACCEPT).forEach(match -> add.accept(CONTAINERS, match));
         for (String link : List.of(tunnel, Device.PREFIX + "+")) {
-            add.accept(WRONG_LINK, ANY.named(outputLink, link).drop(spoofed));
+            add.accept(WRONG_LINK, ANY.named(outputLink, link).then(goTo(REFUSE)));
         }
         if (!own.direct().isEmpty()) {
             own.prefixes().forEach(prefix -> add.accept(WRONG_LINK, to(prefix).accept()));
-            own.direct().forEach(prefix -> add.accept(WRONG_LINK, to(prefix).drop(spoofed)));
+            own.direct().forEach(prefix -> add.accept(WRONG_LINK, to(prefix).then(goTo(REFUSE))));
         }
+        Stream.of(Family.values()).forEach(family -> add.accept(REFUSE, DropLog.add(family)));
+        add.accept(REFUSE, ANY.drop(spoofed));
         return new NftTable(
                 List.of(new NftChain(BASE, hook, NftLayout.PRIORITY_BEFORE_FILTER)),
-                List.of(WRONG_LINK),
-                Map.of(),
+                List.of(WRONG_LINK, CONTAINERS, REFUSE),
+                DropLog.sets(),
                 rules,
                 Map.of(spoofed, 0L));
     }
