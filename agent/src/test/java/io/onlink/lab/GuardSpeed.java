@@ -13,6 +13,7 @@ import io.onlink.feature.guard.rules.GuardTable;
 import io.onlink.feature.guard.rules.OwnSources;
 import io.onlink.feature.workload.nft.NatScope;
 import io.onlink.feature.workload.nft.NatTable;
+import io.onlink.linux.model.ContainerBridges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +30,12 @@ final class GuardSpeed {
             Wire.enter(parts[0]);
             if (parts[1].equals("sources")) {
                 try (Guard guard = NftGuard.open("tunl0")) {
-                    guard.checkSources(new OwnSources(List.of(Prefix.parse("10.42.2.0/24")), List.of(), List.of()));
+                    guard.checkSources(new OwnSources(
+                            List.of(Prefix.parse("10.42.2.0/24")),
+                            List.of(),
+                            List.of(),
+                            List.of(),
+                            ContainerBridges.NONE));
                 }
                 continue;
             }
@@ -44,7 +50,8 @@ final class GuardSpeed {
                         List.of(),
                         List.of(),
                         List.of("tunl0", "ol-+"),
-                        "mybr0"))) {
+                        "mybr0",
+                        ContainerBridges.NONE))) {
                     table.ensure();
                 }
                 continue;

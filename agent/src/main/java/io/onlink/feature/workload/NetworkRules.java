@@ -8,9 +8,11 @@ import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.feature.workload.nft.ForwardRules;
 import io.onlink.feature.workload.nft.NatScope;
 import io.onlink.feature.workload.nft.NatTable;
+import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
+import io.onlink.linux.rtnetlink.BridgePort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -40,11 +42,19 @@ public final class NetworkRules implements AutoCloseable {
     }
 
     /** What {@code masquerade} translates on a host with these links. */
-    public NatScope scope(List<Link> all) {
+    public NatScope scope(List<Link> all) throws KernelException {
         List<String> toPeers = new ArrayList<>(List.of(links.tunnel(), Device.PREFIX + "+"));
         toPeers.addAll(directLinks(all));
         return new NatScope(
-                links.subnets(), config.overlay(), config.lans(), config.acceptLans(), toPeers, links.bridge());
+                links.subnets(),
+                config.overlay(),
+                config.lans(),
+                config.acceptLans(),
+                toPeers,
+                links.bridge(),
+                directLinks(all).isEmpty()
+                        ? ContainerBridges.NONE
+                        : BridgePort.containerBridges(all, links.bridge(), List.of(links.nodeIp())));
     }
 
     /** Direct routes share their link with the default route. So rules cover them only if the overlay's addresses tell their packets apart. */

@@ -149,7 +149,7 @@ class NetworkSetupTest {
     void forwardedPortsGetAnMssThatFits() throws Exception {
         Namespace.inside(() -> {
             apply(Stage.READY, 1446, "--masquerade=true");
-            assertThat(run("nft list chain inet onlink-nat clamp_forward"))
+            assertThat(run("nft list chain inet onlink-nat forwarded"))
                     .containsPattern("dnat iifname \"tunl0\" .* maxseg size set rt mtu");
             assertThat(run("nft list chain inet onlink-nat clamp_input"))
                     .contains("fib saddr type local tcp option maxseg size set 1220");

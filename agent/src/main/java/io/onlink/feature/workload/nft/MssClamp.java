@@ -19,7 +19,7 @@ import java.util.List;
  * </ul>
  */
 final class MssClamp {
-    private static final NftChain FORWARD = new NftChain("clamp_forward", NftUapi.NF_INET_FORWARD, -150);
+    static final NftChain FORWARD = new NftChain("forwarded", NftUapi.NF_INET_FORWARD, -150);
 
     /** After {@code srcnat} (100), which gives the reply its local source address back. */
     private static final NftChain INPUT = new NftChain("clamp_input", NftUapi.NF_INET_LOCAL_IN, 150);

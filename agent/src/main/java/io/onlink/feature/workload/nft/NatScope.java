@@ -2,6 +2,7 @@ package io.onlink.feature.workload.nft;
 
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
+import io.onlink.linux.model.ContainerBridges;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,8 +13,10 @@ import java.util.stream.Stream;
  * @param overlay the prefixes of the mesh, at most 64
  * @param lans the existing networks that this node offers
  * @param remoteLans the prefixes of the LANs that it accepts from other nodes
- * @param links the links through which packets leave for peers; a final {@code +} stands for any ending
+ * @param links the links through which packets leave for peers; a final {@code +} stands for any ending. None at boot
  * @param bridge may be empty
+ * @param containers their packets enter the mesh with the tunnel address. Only direct routes need this, because a runtime masquerades
+ *     with the address of the outgoing link
  */
 public record NatScope(
         List<Prefix> subnets,
@@ -21,7 +24,13 @@ public record NatScope(
         List<Prefix> lans,
         List<Prefix> remoteLans,
         List<String> links,
-        String bridge) {
+        String bridge,
+        ContainerBridges containers) {
+
+    /** The links without those of direct routes, which come last and also carry other traffic. */
+    List<String> tunnels() {
+        return links.stream().limit(2).toList();
+    }
 
     /** All addresses that may be behind peers. */
     List<Prefix> mesh() {

@@ -51,6 +51,9 @@ public final class NatTable implements AutoCloseable {
     /** Before {@code srcnat} (100), which runtimes and firewalls use: only the first translation counts. */
     private static final int PRIORITY = 90;
 
+    /** Enough for the largest {@link NatScope}. */
+    private static final int MAX_TRANSACTION_BYTES = 1 << 20;
+
     private static final String BASE = "postrouting";
     private static final String FROM_SUBNET = "from_subnet";
     private static final String TO_OVERLAY = "to_overlay";
@@ -59,6 +62,9 @@ public final class NatTable implements AutoCloseable {
     private static final String FROM_LAN = "from_lan";
     private static final String INTO_MESH = "into_mesh";
     private static final String AS_TUNNEL = "as_tunnel";
+    private static final String CONTAINERS = "containers";
+    private static final String INVALID = "untranslated";
+    private static final String AT_BOOT = "at_boot";
     /** Before connection tracking, which gives replies to a published port their loopback address back. */
     private static final NftChain FROM_BRIDGE = new NftChain("from_bridge", NftUapi.NF_INET_PRE_ROUTING, -300);
 
@@ -85,7 +91,7 @@ public final class NatTable implements AutoCloseable {
     /** Connects to nf_tables in the calling thread's network namespace. Changes nothing. */
     public NatTable(NatScope scope) throws KernelException {
         this.scope = scope;
-        connection = OwnedTable.connect();
+        connection = OwnedTable.connect(MAX_TRANSACTION_BYTES);
         table = OwnedTable.of(connection, NAME);
         content = new NftTable(
                 Stream.concat(
@@ -93,7 +99,17 @@ public final class NatTable implements AutoCloseable {
                                         new NftChain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY), FROM_BRIDGE),
                                 MssClamp.CHAINS.stream())
                         .toList(),
-                List.of(FROM_SUBNET, TO_OVERLAY, TO_LAN, TO_REMOTE_LAN, INTO_MESH, FROM_LAN, AS_TUNNEL),
+                List.of(
+                        FROM_SUBNET,
+                        TO_OVERLAY,
+                        TO_LAN,
+                        TO_REMOTE_LAN,
+                        INTO_MESH,
+                        FROM_LAN,
+                        AS_TUNNEL,
+                        CONTAINERS,
+                        INVALID,
+                        AT_BOOT),
                 Map.of(),
                 rules(scope),
                 Map.of());
@@ -105,6 +121,7 @@ public final class NatTable implements AutoCloseable {
         addToLans(scope, add);
         addFromSubnets(scope, add);
         addIntoMesh(scope, add);
+        addDrops(scope, add);
         scope.links().forEach(link -> rules.addAll(MssClamp.rules(DNAT.named(NftUapi.NFT_META_IIFNAME, link), LOCAL)));
         if (!scope.bridge().isEmpty()) {
             // With route_localnet on the bridge, workloads could otherwise reach the services on this host's loopback.
@@ -116,6 +133,32 @@ public final class NatTable implements AutoCloseable {
                             .then(NftExpression.DROP));
         }
         return rules;
+    }
+
+    /** The kernel translates no packet that fits no tracked connection, such as a late FIN. It would leave with its inner address. */
+    private static void addDrops(NatScope scope, BiConsumer<String, NftMatch> add) {
+        String forward = MssClamp.FORWARD.name();
+        if (scope.links().isEmpty()) {
+            // Until the agent has written its routes, packets for the mesh would follow the default route.
+            scope.subnets()
+                    .forEach(subnet -> add.accept(forward, to(ANY, subnet).accept()));
+            scope.subnets().forEach(subnet -> add.accept(forward, from(subnet).then(jump(AT_BOOT))));
+            scope.overlay()
+                    .forEach(prefix -> add.accept(AT_BOOT, to(ANY, prefix).then(NftExpression.DROP)));
+        }
+        add.accept(
+                forward,
+                ANY.tracked(NftUapi.NFT_CT_STATE, NftUapi.NF_CT_STATE_INVALID).then(goTo(INVALID)));
+        Stream.concat(scope.overlay().stream(), NOT_ROUTED.stream())
+                .forEach(prefix -> add.accept(INVALID, to(ANY, prefix).accept()));
+        for (String link : scope.tunnels()) {
+            scope.lans()
+                    .forEach(lan -> add.accept(
+                            INVALID,
+                            to(ANY.named(NftUapi.NFT_META_IIFNAME, link), lan).then(NftExpression.DROP)));
+        }
+        scope.tunnels().forEach(link -> add.accept(INVALID, through(link).accept()));
+        scope.subnets().forEach(subnet -> add.accept(INVALID, from(subnet).then(NftExpression.DROP)));
     }
 
     private static void addToLans(NatScope scope, BiConsumer<String, NftMatch> add) {
@@ -153,6 +196,8 @@ public final class NatTable implements AutoCloseable {
         scope.links().forEach(link -> add.accept(BASE, through(link).then(goTo(INTO_MESH))));
         add.accept(INTO_MESH, DNAT.then(goTo(AS_TUNNEL)));
         add.accept(INTO_MESH, LOCAL.then(goTo(AS_TUNNEL)));
+        add.accept(INTO_MESH, ANY.then(jump(CONTAINERS)));
+        NftMatch.from(scope.containers(), goTo(AS_TUNNEL)).forEach(match -> add.accept(CONTAINERS, match));
         // Peers admit the addresses of a LAN from its gateway. Only the first packet of a connection passes this chain.
         scope.lans().forEach(lan -> add.accept(INTO_MESH, from(lan).then(goTo(FROM_LAN))));
         if (!scope.lans().isEmpty()) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.linux.Namespace;
+import io.onlink.linux.model.ContainerBridges;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -30,7 +31,8 @@ class NatTableTest {
                 List.of(Prefix.parse("192.168.75.0/24")),
                 List.of(Prefix.parse("192.168.0.0/16")),
                 List.of("tunl1", "ol-+"),
-                "mybr0");
+                "mybr0",
+                ContainerBridges.USUAL);
     }
 
     /** Another program translates all packets to 192.0.2.99 or 2001:db8::99, and has a service at 10.96.0.1. */
