@@ -263,7 +263,8 @@ final class CommandTable {
                         $ onlink forget"""),
                 new Command("reset", CHANGE, with(CLEANUP, Options.YES), ResetCommand::run, """
                         Leave the mesh for good, and delete this host's settings, key and state.
-                        Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes.
+                        Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes. \
+                        Refuses while containers need the network or the name server.
                         $ onlink reset"""),
                 new Command("agent", BY_HAND, ALL, call -> runAgent(agent, call), """
                         Run the agent until SIGTERM or 'onlink leave'.
@@ -309,8 +310,8 @@ final class CommandTable {
                         Without systemd, run it regularly as root. To turn names on: onlink set names=true
                         $ onlink names"""),
                 new Command("bridge", Help.FOR_UNITS, ALL, HostCommands::bridge, """
-                        Create the bridge and the access rules. The service runs it at boot.
-                        Guests can then attach to the bridge. The agent adds the address when it has a subnet.
+                        Create the bridge, the access rules and the masquerading. The service runs it at boot.
+                        Guests can then attach to the bridge. They reach the outside as in the last run of the agent.
                         $ onlink bridge"""),
                 new Command("kubernetes", Help.FOR_UNITS, List.of(), HostCommands::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.

@@ -24,6 +24,7 @@ import io.onlink.feature.report.LanReport;
 import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.BootSettings;
 import io.onlink.host.preflight.Coexistence;
+import io.onlink.host.preflight.EarlyWorkloads;
 import io.onlink.host.preflight.OldRoutes;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
@@ -89,6 +90,11 @@ public interface Platform {
                 .stream()
                 .toList();
         BootSettings.keep(config, links.subnets(), startup.memory().directory());
+        EarlyWorkloads.keep(
+                config,
+                links.subnets(),
+                startup.kernel().dump(),
+                startup.memory().directory());
         WireGuardKeyPair wireGuard = startup.nodeKey().wireGuard();
         Carriers carriers = startup.host()
                 .carriers(

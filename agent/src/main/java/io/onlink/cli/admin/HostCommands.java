@@ -40,6 +40,7 @@ import io.onlink.host.preflight.BootSettings;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.EarlyAccess;
 import io.onlink.host.preflight.EarlyBridge;
+import io.onlink.host.preflight.EarlyWorkloads;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.NamespaceLock;
@@ -86,7 +87,11 @@ public final class HostCommands {
                 call.flags(), call.environment(), call.streams().err()::println);
         // Guests get no bridge unless the rules protect them.
         EarlyAccess.write(config);
+        Optional<EarlyWorkloads> workloads = EarlyWorkloads.read(config.stateDir());
         call.out().println(EarlyBridge.create(config));
+        if (workloads.isPresent()) {
+            workloads.get().restore();
+        }
         return call.written(0);
     }
 
@@ -194,6 +199,9 @@ public final class HostCommands {
                 if (Files.exists(enforced) && !AccessTable.exists()) {
                     HostFiles.delete(enforced);
                 }
+            }
+            if (Files.exists(StateFile.WORKLOADS.in(agent.stateDir()))) {
+                HostFiles.delete(StateFile.WORKLOADS.in(agent.stateDir()));
             }
             int workloads = Cleanup.workloads(agent);
             for (Path file : HostNames.files(agent.runDir())) {

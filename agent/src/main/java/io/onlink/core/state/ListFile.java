@@ -74,6 +74,11 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.ACCESS, line -> line);
     }
 
+    /** Reads the file {@code workloads}: what a boot needs to connect the workloads to the outside. */
+    public static ListFile<String> workloads(StateDirectory state) {
+        return new ListFile<>(state, StateFile.WORKLOADS, line -> line);
+    }
+
     /** Reads the file {@code history}. The parser throws {@link IllegalArgumentException} for a damaged line. */
     public static <T> ListFile<T> history(StateDirectory state, Function<String, T> parser) {
         return new ListFile<>(state, StateFile.HISTORY, parser);

@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Chooses the settings for a boot. The agent does not start with wrong settings, but Docker starts its containers anyway. */
 public final class BootSettings {
@@ -57,20 +58,32 @@ public final class BootSettings {
             // DHCP may name the host later.
             boolean onlyName =
                     mistake.problems().stream().allMatch(one -> one.setting().equals(Setting.NODE_NAME.key()));
-            List<String> stored =
-                    new ArrayList<>(ListFile.access(StateDirectory.of(state)).last());
+            List<String> stored = ListFile.access(StateDirectory.of(state)).last();
             if (onlyName || stored.isEmpty()) {
-                return ConfigReader.atBoot(flags, environment);
+                try {
+                    return ConfigReader.atBoot(flags, environment);
+                } catch (ConfigException unreadable) {
+                    return EarlyWorkloads.read(state)
+                            .orElseThrow(() -> unreadable)
+                            .config();
+                }
             }
             warning.accept("using the subnets and the bridge of the last run, because the settings have a mistake: "
                     + mistake.getMessage());
-            stored.add(flag(Setting.CONFIG, "/dev/null"));
-            stored.add(flag(Setting.STATE_DIR, state));
-            return ConfigReader.atBoot(stored, Map.of());
+            return ofStored(stored, state);
         }
     }
 
-    private static String flag(Setting setting, Object value) {
+    static Config ofStored(List<String> flags, Path state) throws ConfigException {
+        return ConfigReader.atBoot(
+                Stream.concat(
+                                flags.stream(),
+                                Stream.of(flag(Setting.CONFIG, "/dev/null"), flag(Setting.STATE_DIR, state)))
+                        .toList(),
+                Map.of());
+    }
+
+    static String flag(Setting setting, Object value) {
         return setting.flag() + "=" + value;
     }
 }

@@ -15,7 +15,7 @@ import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.IOException;
 import java.util.List;
 
-/** Creates the bridge at boot, so that guests can attach to it. The agent adds the address once it has a subnet. */
+/** Creates the bridge at boot, so that guests can attach to it. Its address comes from {@link EarlyWorkloads} or from the agent. */
 public final class EarlyBridge {
     private EarlyBridge() {}
 
@@ -63,7 +63,7 @@ public final class EarlyBridge {
         }
     }
 
-    private static void apply(Kernel kernel, Change change) throws KernelException, ExitException {
+    static void apply(Kernel kernel, Change change) throws KernelException, ExitException {
         for (Failure failure : kernel.apply(List.of(change))) {
             throw ExitException.of(failure.errno(), failure.toString());
         }

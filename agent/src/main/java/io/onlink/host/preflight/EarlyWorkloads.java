@@ -1,0 +1,138 @@
+package io.onlink.host.preflight;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
+import io.onlink.core.state.StateFile;
+import io.onlink.feature.names.ResolverTable;
+import io.onlink.feature.workload.Network;
+import io.onlink.feature.workload.NetworkCheck;
+import io.onlink.feature.workload.NetworkRules;
+import io.onlink.feature.workload.nft.ForwardRules;
+import io.onlink.feature.workload.nft.NatScope;
+import io.onlink.feature.workload.nft.NatTable;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.host.restore.RecordingKernel;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.ContainerBridges;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Kernel;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.rtnetlink.BridgePort;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Gives the workloads their way to the outside at boot: their gateway, masquerading, and the table that protects the name server.
+ * Containers start whether or not the agent does, and most of their traffic does not use the mesh.
+ *
+ * <p>It uses what the last agent has stored, because the settings file may have a mistake. The next agent corrects any difference.
+ *
+ * @param config has the subnets of the last run
+ */
+public record EarlyWorkloads(Config config, ContainerBridges bridges) {
+    private static final List<Setting> STORED = List.of(
+            Setting.TUNNEL, Setting.BRIDGE, Setting.MASQUERADE, Setting.FORWARD_RULES, Setting.IP_FORWARD, Setting.DNS);
+
+    /** Docker turns forwarding on itself, and only then gives the chain FORWARD the policy DROP. */
+    private static final Path DOCKER = Path.of("/var/lib/docker");
+
+    /** Stores the present state. It stores nothing while another link has the subnet, because the gateway's address may be a router's. */
+    public static void keep(Config config, List<Prefix> subnets, Dump dump, StateDirectory state)
+            throws KernelException {
+        Network network = Network.of(config, subnets, 0);
+        if (config.kubernetes()
+                || !(config.masquerade() || config.dns())
+                || NetworkCheck.subnetInUse(network, dump.links()).isPresent()) {
+            state.delete(StateFile.WORKLOADS);
+            return;
+        }
+        List<String> lines = new ArrayList<>();
+        STORED.stream()
+                .filter(setting -> !config.text(setting).isEmpty())
+                .forEach(setting -> lines.add(BootSettings.flag(setting, config.text(setting))));
+        subnets.forEach(subnet -> lines.add(BootSettings.flag(Setting.SUBNET, subnet)));
+        config.overlay().forEach(prefix -> lines.add(BootSettings.flag(Setting.OVERLAY_CIDR, prefix)));
+        lines.addAll(BridgePort.containerBridges(dump.links(), network.bridge(), dump.gateways())
+                .except());
+        ListFile.workloads(state).keepNow(lines);
+    }
+
+    /** Empty if nothing is stored. */
+    public static Optional<EarlyWorkloads> read(Path state) throws ConfigException {
+        List<String> lines = ListFile.workloads(StateDirectory.of(state)).last();
+        if (lines.isEmpty()) {
+            return Optional.empty();
+        }
+        Config config = BootSettings.ofStored(
+                lines.stream().filter(line -> line.startsWith("--")).toList(), state);
+        return Optional.of(new EarlyWorkloads(
+                config,
+                new ContainerBridges(
+                        ContainerBridges.USUAL.names(),
+                        lines.stream().filter(line -> !line.startsWith("--")).toList())));
+    }
+
+    /**
+     * Does nothing if an agent has run since the boot.
+     *
+     * @throws ExitException if the kernel refuses a change
+     */
+    public void restore() throws ExitException {
+        try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
+            Kernel kernel = new RecordingKernel(linux, linux, OriginalState.in(config.stateDir()));
+            Dump dump = kernel.dump();
+            if (dump.links().stream().anyMatch(link -> !link.ownAddresses().isEmpty())) {
+                return;
+            }
+            Network network = Network.of(config, config.subnets(), 0);
+            writeRules(network);
+            if (dump.link(network.bridge()).isPresent()
+                    && NetworkCheck.subnetInUse(network, dump.links()).isEmpty()) {
+                for (Prefix pool : network.pools()) {
+                    Link.Address gateway = Link.Address.ours(pool.firstHost(), pool.length());
+                    if (!dump.link(network.bridge()).orElseThrow().has(gateway)) {
+                        EarlyBridge.apply(kernel, new Change.AddAddress(network.bridge(), gateway));
+                    }
+                }
+            }
+            if (config.ipForward() && !dump.forwarding() && !Files.exists(DOCKER)) {
+                EarlyBridge.apply(kernel, new Change.EnableForwarding(""));
+            }
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
+    }
+
+    private void writeRules(Network network) throws KernelException {
+        if (config.masquerade()) {
+            try (NatTable nat = new NatTable(new NatScope(
+                    network.subnets(),
+                    network.overlay(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    network.bridge(),
+                    ContainerBridges.NONE))) {
+                nat.ensure();
+            }
+        }
+        if (config.forwardRules()) {
+            try (ForwardRules rules = new ForwardRules(NetworkRules.ownLinks(config))) {
+                rules.ensure(network.pools().stream().map(Prefix::family).toList());
+            }
+        }
+        if (config.dns()) {
+            ResolverTable.ensure(config, network.pools().get(0).tunnelAddress(), bridges);
+        }
+    }
+}
