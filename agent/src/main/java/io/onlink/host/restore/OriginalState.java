@@ -1,6 +1,7 @@
 package io.onlink.host.restore;
 
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Family;
 import io.onlink.core.state.NotesFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.workload.Notes;
@@ -95,13 +96,17 @@ public final class OriginalState implements Notes {
     /** The link with the owners of its addresses. Before Linux 5.18 the kernel does not know them, so the notes decide. */
     synchronized Link withOwners(Link link) {
         List<Link.Address> addresses = link.allAddresses()
-                .map(address -> address.maker() == Link.Maker.UNKNOWN
-                                && (link.tunnel().device().isPresent()
-                                        || notes.containsKey(address(link.name(), address)))
-                        ? Link.Address.ours(address.ip(), address.length())
-                        : address)
+                .map(address -> isNoted(link, address) ? Link.Address.ours(address.ip(), address.length()) : address)
                 .toList();
         return link.withAddresses(addresses);
+    }
+
+    /** Docker writes the IPv6 address of our bridge again, which erases the kernel's mark. */
+    private boolean isNoted(Link link, Link.Address address) {
+        boolean noted = notes.containsKey(address(link.name(), address));
+        return address.maker() == Link.Maker.UNKNOWN
+                ? noted || link.tunnel().device().isPresent()
+                : noted && address.ip().family() == Family.IPV6 && notes.containsKey("made " + link.name());
     }
 
     private static String address(String link, Link.Address address) {

@@ -1,6 +1,7 @@
 package io.onlink.linux.rtnetlink;
 
 import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.netlink.AttributeReader;
@@ -25,6 +26,9 @@ final class Ipv6Use {
     private static final int RTMSG_BYTES = 12;
     private static final byte[] ANY = new byte[16];
 
+    /** Docker before version 27 adds this address to a bridge, and does not remove it with the network. */
+    private static final Ip DOCKER_GATEWAY = Ip.parse("fe80::1");
+
     private final NetlinkConnection connection;
 
     Ipv6Use(NetlinkConnection connection) {
@@ -33,7 +37,7 @@ final class Ipv6Use {
 
     private record Address(int index, Ip ip, String text, boolean linkLocal, int protocol) {}
 
-    private record Ipv6Route(Set<Integer> links, boolean hasNexthopObject, int protocol, String text) {
+    private record Ipv6Route(Set<Integer> links, boolean hasNexthopObject, int protocol, Prefix dst, String text) {
         /**
          * If a route uses a nexthop object, the kernel may omit the link. Such a route counts as a use: the kernel has
          * already filtered by link.
@@ -55,13 +59,14 @@ final class Ipv6Use {
         boolean hasIfaProto = addresses.stream().anyMatch(address -> address.protocol != 0);
         Optional<String> address = addresses.stream()
                 .filter(one -> one.index == link && one.protocol != Route.PROTOCOL && !ours.contains(one.ip))
+                .filter(one -> !one.ip.equals(DOCKER_GATEWAY))
                 .filter(one -> !one.linkLocal || (hasIfaProto && one.protocol != Uapi.IFAPROT_KERNEL_LL))
                 .findFirst()
                 .map(one -> "address " + one.text);
-        return address.isPresent() ? address : route(link);
+        return address.isPresent() ? address : route(link, ours);
     }
 
-    private Optional<String> route(int link) throws KernelException {
+    private Optional<String> route(int link, Set<Ip> ours) throws KernelException {
         connection
                 .request()
                 .start(Uapi.RTM_GETROUTE, Uapi.NLM_F_DUMP)
@@ -73,6 +78,9 @@ final class Ipv6Use {
                 .filter(ipv6Route -> ipv6Route.protocol != Uapi.RTPROT_KERNEL
                         && ipv6Route.protocol != Route.PROTOCOL
                         && ipv6Route.mayLeaveBy(link))
+                // Docker also leaves a second route for our subnet behind.
+                .filter(ipv6Route -> ipv6Route.dst.isSingleAddress()
+                        || !ours.contains(ipv6Route.dst.base().next()))
                 .findFirst()
                 .map(ipv6Route -> "route " + ipv6Route.text + " (protocol " + ipv6Route.protocol + ")");
     }
@@ -117,7 +125,8 @@ final class Ipv6Use {
                 }
             }
         }
-        return new Ipv6Route(links, hasNexthopObject, message.u8(5), text(dst, message.u8(1)));
+        return new Ipv6Route(
+                links, hasNexthopObject, message.u8(5), Prefix.of(Ip.of(dst), message.u8(1)), text(dst, message.u8(1)));
     }
 
     private static String text(byte[] address, int length) throws NetlinkException {
