@@ -36,8 +36,7 @@ after_unpacking() {
     write_class_archive
     systemd_runs || return 0
     action=try-restart
-    if [ -e /run/onlink.installing ]; then action=start; fi
-    rm -f /run/onlink.installing
+    if [ -e /run/onlink.installing ]; then action=start && mv /run/onlink.installing /run/onlink.new; fi
     systemctl --system daemon-reload || true
     control "$action" onlink.service
 }
@@ -62,6 +61,7 @@ before_removal() {
 after_removal() {
     systemd_runs || return 0
     systemctl --system daemon-reload || true
+    rm -f /run/onlink.new
     # systemd leaves this link behind.
     [ ! -L /run/onlink ] || rm /run/onlink
 }

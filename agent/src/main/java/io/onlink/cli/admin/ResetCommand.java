@@ -10,6 +10,7 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Programs;
@@ -52,6 +53,15 @@ public final class ResetCommand {
                 .distinct()
                 .filter(Files::exists)
                 .toList();
+        boolean isDefault = settings.file().equals(ConfigReader.DEFAULT_FILE);
+        List<String> obstacles = isDefault
+                ? Stream.concat(Containers.needNetwork().stream(), Containers.needResolver().stream())
+                        .toList()
+                : List.of();
+        if (!obstacles.isEmpty()) {
+            throw ExitException.unavailable(String.join("\nonlink: ", obstacles)
+                    + "\nNothing was changed. To leave the mesh at once, run: onlink leave");
+        }
         if (!call.has(Options.YES)
                 && !Questions.atTerminal(call.streams(), false)
                         .confirm("Leave the mesh, and delete this host's settings and its copy of the mesh key?")) {
@@ -60,7 +70,7 @@ public final class ResetCommand {
         }
         // If an agent runs but does not answer, the cleanup says so.
         AgentClient.at(agent).leaveIfRunning().ifPresent(answer -> answer.print(call.out()));
-        boolean isDefault = settings.file().equals(ConfigReader.DEFAULT_FILE);
+
         if (isDefault && Service.isInstalled()) {
             Programs.run("systemctl", "disable", "--now", Service.NAME).orThrow("stop the service");
         }

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** {@code onlink doctor}: finds what on this host blocks the mesh. Needs no running agent and sends nothing to other hosts. */
+/** {@code onlink doctor}: finds what on this host blocks the mesh. Needs no running agent, and sends nothing to peers. */
 public final class Doctor {
     private Doctor() {}
 
@@ -130,7 +130,9 @@ public final class Doctor {
                             .filter(one -> (!one.isNote() || one.code() == Code.RETIRED_KEY)
                                     && !(one.code().isObstacle() && found.contains(one.code())))
                             .toList());
-            if (errors.orElse(List.of()).stream().noneMatch(one -> one.code().isObstacle())
+            if (errors.orElse(List.of()).stream()
+                            .noneMatch(one ->
+                                    one.code().isObstacle() || (one.code() == Code.DNS && !found.contains(Code.DNS)))
                     || System.nanoTime() - end > 0) {
                 return errors;
             }

@@ -8,6 +8,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
+import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Runtimes;
@@ -391,7 +392,7 @@ public final class DoctorChecks {
         if (cni) {
             Service.allowCni(config);
         }
-        return cni || !safe.isEmpty();
+        return (config.dns() && ResolverService.retry()) || cni || !safe.isEmpty();
     }
 
     /** Whether these are the settings of the systemd service. */
@@ -403,6 +404,13 @@ public final class DoctorChecks {
     void checkService() throws ExitException {
         ServiceAccess.problem(config).ifPresent(problems::add);
         ResolverService.obstacle(config, config.dns() && isService(config)).ifPresent(problems::add);
+        if (config.dns() && ResolverService.runs()) {
+            checked.add("lookups");
+            Lookups.problem(config).ifPresent(problems::add);
+        }
+        if (isService(config)) {
+            Runtimes.missingNetwork().or(Containers::strictFilter).ifPresent(problems::add);
+        }
         Runtimes.rangeProblem(config).ifPresent(problems::add);
         if (config.access() == Config.AccessMode.ENFORCE && isService(config)) {
             Service.accessProblem().ifPresent(problems::add);

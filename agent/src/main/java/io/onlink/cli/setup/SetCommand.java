@@ -15,6 +15,7 @@ import io.onlink.cli.client.Answers;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.Doctor;
+import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Openings;
@@ -30,6 +31,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.Network;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.GrantFiles;
@@ -307,6 +309,15 @@ public final class SetCommand {
                 new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());
         List<Risk> found = new ArrayList<>(risks.certain(Risks.Mesh.read(before)));
         LockOut.risks(before, after).stream().map(Risk.Kind.ACCESS::of).forEach(found::add);
+        if (before.dns() && !after.dns()) {
+            Containers.needResolver().stream().map(Risk.Kind.WORKLOADS::of).forEach(found::add);
+        }
+        if (before.dhcp()
+                && !after.dhcp()
+                && ResolverFiles.LEASES.resolve("leases").toFile().length() > 0) {
+            found.add(Risk.Kind.WORKLOADS.of(
+                    "guests have leases, and would lose their addresses; give them static addresses first"));
+        }
         if (found.isEmpty()) {
             found = AgentWait.untilNone(
                     () -> risks.present(Risks.Mesh.read(before)), agent.isRunning() ? SETTLING : Duration.ZERO);

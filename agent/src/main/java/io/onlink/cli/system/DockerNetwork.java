@@ -4,6 +4,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
 import io.onlink.feature.workload.DockerScript;
 import io.onlink.feature.workload.Network;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,14 @@ final class DockerNetwork {
     private static final String CREATE = "create Docker's network";
 
     private DockerNetwork() {}
+
+    /** Through docker.socket, a question would start a Docker that was stopped on purpose. */
+    static boolean runs() {
+        return Files.exists(SOCKET)
+                && !Files.isSymbolicLink(SOCKET)
+                && (run("systemctl -q is-active docker.service").succeeded()
+                        || !run("systemctl -q is-active docker.socket").succeeded());
+    }
 
     /** What this template of Docker prints for the network; empty if there is no network. */
     static Optional<String> inspect(String template) {

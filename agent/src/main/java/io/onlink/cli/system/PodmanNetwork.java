@@ -8,7 +8,7 @@ import io.onlink.feature.workload.NetworkFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
 
 /**
  * The network {@code onlink} of Podman. Podman finds it through a symbolic link, whose target follows the subnet and the MTU.
@@ -17,6 +17,9 @@ import java.util.List;
  * Without the service nothing runs that command, and the target is a file of the agent.
  */
 public final class PodmanNetwork {
+    /** Exists once Podman has run since the boot. Any command of Podman would create its files. */
+    static final Path RUN_DIR = Path.of("/run/libpod");
+
     private PodmanNetwork() {}
 
     /** Whether root has to keep the network current for this agent. */
@@ -29,26 +32,51 @@ public final class PodmanNetwork {
         write(ContainerRuntime.podmanFile(network), false);
     }
 
+    /** Lets the containers use the host's name servers again. */
+    static void dropResolver() throws ExitException {
+        if (present().contains(ContainerRuntime.PODMAN_RESOLVER)) {
+            write(present().replace(ContainerRuntime.PODMAN_RESOLVER, ""), false);
+        }
+    }
+
+    private static String present() throws ExitException {
+        return Files.exists(ContainerRuntime.PODMAN_COPY) ? HostFiles.read(ContainerRuntime.PODMAN_COPY) : "";
+    }
+
     private static void write(String text, boolean create) throws ExitException {
         // The unit and a command may both get here.
         SettingsLock lock = SettingsLock.take(Path.of("/run/podman.json"), SettingsLock.PATIENCE, System.err);
         try (lock) {
-            boolean linked = isLinked();
+            Optional<Path> target = target();
+            boolean linked = target.equals(Optional.of(ContainerRuntime.PODMAN_COPY));
+            boolean resolver = text.contains(ContainerRuntime.PODMAN_RESOLVER);
+            if (linked && Files.exists(RUN_DIR) && resolver != present().contains(ContainerRuntime.PODMAN_RESOLVER)) {
+                // Podman reads the field only for its first container. This command writes through the link. Before
+                // 4.4,
+                // it fails harmlessly.
+                Programs.run(
+                        "podman",
+                        "network",
+                        "update",
+                        Network.NAME,
+                        resolver ? "--dns-add" : "--dns-drop",
+                        Network.RESOLVER.toString());
+                Programs.step("reload-aardvark");
+            }
             HostFiles.update(ContainerRuntime.PODMAN_COPY, text);
-            if (linked || create) {
+            // Version 0.5.0 links to the file of the agent.
+            if (linked || create || target.equals(Optional.of(Path.of("/var/lib/onlink/podman.json")))) {
                 noteUndo();
                 HostFiles.link(ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY);
             }
         }
     }
 
-    /** Version 0.5.0 links to the file of the agent. */
-    private static boolean isLinked() {
+    private static Optional<Path> target() {
         try {
-            return List.of(ContainerRuntime.PODMAN_COPY, Path.of("/var/lib/onlink/podman.json"))
-                    .contains(Files.readSymbolicLink(ContainerRuntime.PODMAN_FILE));
+            return Optional.of(Files.readSymbolicLink(ContainerRuntime.PODMAN_FILE));
         } catch (IOException noLink) {
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -49,6 +49,11 @@ public final class Programs {
                 .findFirst();
     }
 
+    /** Runs a step of the script {@code onlink-units}. */
+    static Result step(String name) {
+        return run(System.getProperty("onlink.launcher.home") + "/bin/onlink-units", name);
+    }
+
     /** Runs a script. It must contain nothing that the agent has supplied as text; {@code ArchitectureTest} lists the callers. */
     public static Result shell(String script) {
         return run("/bin/sh", "-c", script);

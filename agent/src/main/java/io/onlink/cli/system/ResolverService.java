@@ -6,6 +6,8 @@ import io.onlink.base.error.IoErrors;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.names.ResolverHost;
+import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;
@@ -33,8 +35,10 @@ public final class ResolverService {
                     .error("the setting dns works only with the systemd service")
                     .advise("install the package"));
         }
-        if (!config.dns() || Programs.exists("dnsmasq")) {
+        if (!config.dns()) {
             return Optional.empty();
+        } else if (Programs.exists("dnsmasq")) {
+            return ResolverHost.portLeft().or(() -> portHolder().map(ResolverHost::portTaken));
         }
         Problem missing = Code.DNS.error("the setting dns needs the program dnsmasq");
         return Stream.of("apt install dnsmasq-base", "dnf install dnsmasq")
@@ -42,6 +46,28 @@ public final class ResolverService {
                 .findFirst()
                 .map(command -> missing.run("to install it", command))
                 .or(() -> Optional.of(missing.advise("install it")));
+    }
+
+    /** The program that listens on port 53 of all addresses. The unit makes the same check at each start. */
+    private static Optional<String> portHolder() {
+        return Optional.of(Programs.step("port-holder"))
+                .filter(Programs.Result::succeeded)
+                .map(Programs.Result::output);
+    }
+
+    /** Lets dnsmasq try again after it has left its port to another program. Returns whether it had. */
+    public static boolean retry() throws ExitException {
+        boolean left = HostFiles.delete(ResolverFiles.PORT_HOLDER);
+        if (left) {
+            control("start", System.err);
+        }
+        return left;
+    }
+
+    /** Whether dnsmasq runs with the files of the agent. */
+    public static boolean runs() {
+        return Files.exists(ResolverFiles.APPLIED)
+                && Programs.run("systemctl", "-q", "is-active", UNIT).succeeded();
     }
 
     /** Writes the files, and lets dnsmasq read them. Only new settings restart it. An interrupted call can be repeated. */
@@ -84,6 +110,8 @@ public final class ResolverService {
     public static void remove() throws ExitException {
         boolean used = ResolverFiles.exist();
         if (used) {
+            HostFiles.delete(Network.RESOLVER_HAS_RUN);
+            PodmanNetwork.dropResolver();
             var unused = Programs.run("systemctl", "stop", UNIT, "onlink-containers.service");
         }
         try {
@@ -92,8 +120,11 @@ public final class ResolverService {
             throw ExitException.of(e.errno(), e.text());
         }
         if (used) {
-            for (Path files :
-                    List.of(Path.of("/var/lib/private/onlink-dns"), ResolverFiles.LEASES, ResolverFiles.DIRECTORY)) {
+            for (Path files : List.of(
+                    Path.of("/var/lib/private/onlink-dns"),
+                    ResolverFiles.LEASES,
+                    ResolverFiles.SAVED,
+                    ResolverFiles.DIRECTORY)) {
                 HostFiles.deleteTree(files);
             }
         }

@@ -9,6 +9,7 @@ import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
 import java.nio.file.Files;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds the container runtime of this host, and gives it the network {@code onlink}. Access to a runtime is as good as root, so
@@ -44,10 +45,22 @@ public final class Runtimes {
                 : DockerNetwork.connect(network);
     }
 
+    /** A note if the network that a command has created is gone. {@code docker system prune} deletes a network without containers. */
+    public static Optional<Problem> missingNetwork() {
+        return Stream.of(ContainerRuntime.DOCKER, ContainerRuntime.PODMAN)
+                .filter(runtime -> Undo.has(runtime.label())
+                        && (runtime == ContainerRuntime.DOCKER ? DockerNetwork.runs() : Programs.exists("podman"))
+                        && !isConnected(runtime))
+                .findFirst()
+                .map(runtime -> Code.WORKLOAD
+                        .note(runtime.label() + " no longer has the network onlink")
+                        .run("to create it again", "onlink network " + runtime.label() + " --apply"));
+    }
+
     /** A network that was created without the setting dhcp has the whole subnet. */
     public static Optional<Problem> rangeProblem(Config config) {
         boolean whole = config.dhcp()
-                && find().equals(Optional.of(ContainerRuntime.DOCKER))
+                && DockerNetwork.runs()
                 && DockerNetwork.inspect("{{index .Labels \"" + Network.RANGE_LABEL + "\"}}")
                         .equals(Optional.of(""));
         return Optional.of(Code.DNS

@@ -124,6 +124,7 @@ public final class Service {
         Path protocol = Path.of("/etc/iproute2/rt_protos.d/onlink.conf");
         Undo.note("iproute2", "[ -e /usr/lib/onlink ] || rm -f " + protocol);
         HostFiles.update(protocol, HostFiles.read(home.resolve("deploy/iproute2-onlink.conf")));
+        HostFiles.writePublic(Path.of("/run/onlink.new"), "");
         Programs.run("systemctl", "daemon-reload").orThrow("install the service");
         out.println("installed the service " + NAME + " and " + command);
     }

@@ -27,6 +27,11 @@ public final class Undo {
         }
     }
 
+    /** Whether a command has changed that program. */
+    static boolean has(String name) {
+        return DIRECTORY.resolve(name).toFile().exists();
+    }
+
     public static boolean exist() {
         return DIRECTORY.toFile().exists();
     }

@@ -57,7 +57,10 @@ public enum Code {
     STATE_DIR(Doctor.PASSES, "", "the state directory cannot be written"),
     SETTINGS_EDITED(Doctor.PASSES, "", "the settings file was edited after the agent's start"),
     NAMES(Doctor.PASSES, "", "`/etc/hosts` does not have the present names of the hosts"),
-    DNS(Doctor.FAILS, "", "dnsmasq is missing or does not run, or Docker may assign the addresses of guests"),
+    DNS(
+            Doctor.FAILS,
+            "",
+            "a lookup fails, dnsmasq cannot run, projects share a name, or Docker may assign the addresses of guests"),
 
     KUBERNETES(Doctor.PASSES, "", "the API server cannot be used, or the Node has other prefixes than its agent"),
     PUBLIC_IP(

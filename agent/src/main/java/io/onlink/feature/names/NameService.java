@@ -14,7 +14,9 @@ import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.RootRequest;
+import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import java.io.IOException;
@@ -63,6 +65,7 @@ public final class NameService implements Subsystem {
 
     // Used only by the job's thread.
     private ResolverFiles files = ResolverFiles.NONE;
+    private ContainerBridges bridges = ContainerBridges.NONE;
     private final RootRequest request;
 
     /** The arguments are those of {@link HostNames}. */
@@ -94,16 +97,22 @@ public final class NameService implements Subsystem {
                 job.runWithin(CHECK);
                 prepare();
             }
-            wanted = files;
+            ResolverFiles now = config.dns() ? files.on(ResolverHost.facts()) : files;
+            if (!now.equals(wanted) && problems.current().isEmpty()) {
+                request.renew();
+            }
+            wanted = now;
             boolean applied = config.dns()
                     ? Files.exists(ResolverFiles.APPLIED)
-                            && Files.readString(ResolverFiles.APPLIED).equals(files.stamp())
+                            && Files.readString(ResolverFiles.APPLIED).equals(now.stamp())
                     : !ResolverFiles.exist();
             if (!applied) {
                 request.send();
             }
             problems.update(
-                    request.isLate(!config.dns() || (applied && isListening())) ? List.of(NOT_RUNNING) : List.of());
+                    request.isLate(!config.dns() || (applied && isListening()))
+                            ? List.of(ResolverHost.portLeft().orElse(NOT_RUNNING))
+                            : List.of());
         } catch (KernelException e) {
             problems.update(List.of(Code.DNS.error("cannot keep the name server from the underlay: " + e.text())));
         } catch (IOException e) {
@@ -111,23 +120,23 @@ public final class NameService implements Subsystem {
         }
     }
 
-    /** The table comes first, so that dnsmasq never starts without it. */
+    /** This comes before the request to root, so that dnsmasq never starts without it. */
     private void prepare() throws KernelException {
-        ResolverTable.ensure(config, Family.IPV4.among(self.subnets()).get(0).tunnelAddress());
         ReconcileResult result = news.getAndSet(null);
         if (result != null) {
             List<Peer> peers = result.view().peers();
-            ResolverFiles next = ResolverFiles.of(
+            files = ResolverFiles.of(
                     self,
                     Network.of(config, self.subnets(), result.workloadMtu()),
                     config.tunnel(),
                     peers,
                     HostNames.lines(self, peers, paths));
-            if (!next.equals(files) && problems.current().isEmpty()) {
-                request.renew();
-            }
-            files = next;
+            bridges = BridgePort.containerBridges(
+                    result.dump().links(),
+                    config.bridge().orElse(""),
+                    result.dump().gateways());
         }
+        ResolverTable.ensure(config, Family.IPV4.among(self.subnets()).get(0).tunnelAddress(), bridges);
     }
 
     private static boolean isListening() throws IOException {
@@ -153,6 +162,9 @@ public final class NameService implements Subsystem {
                                     .orElse(""));
         }
         problems.current().forEach(to::problem);
+        if (to.isThorough()) {
+            ResolverHost.sharedNames(ResolverFiles.domain(self)).ifPresent(to::problem);
+        }
         wanted().map(ResolverFiles::ambiguous)
                 .filter(names -> !names.isEmpty())
                 .ifPresent(names -> to.problem(Code.DNS

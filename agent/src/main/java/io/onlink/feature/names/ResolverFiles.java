@@ -44,6 +44,12 @@ public record ResolverFiles(String settings, String hosts, String servers) {
     /** Has the {@link #stamp} of the files that dnsmasq was last given. */
     public static final Path APPLIED = DIRECTORY.resolve("applied");
 
+    /** The files of root that outlast a boot. */
+    public static final Path SAVED = Network.RESOLVER_HAS_RUN.resolveSibling("");
+
+    /** Has the name of another program that had port 53. dnsmasq does not start while this file exists. */
+    public static final Path PORT_HOLDER = SAVED.resolve("port-53");
+
     /** systemd makes it a link into {@code /var/lib/private}. */
     public static final Path LEASES = Path.of("/var/lib/onlink-dns");
 
@@ -54,6 +60,7 @@ public record ResolverFiles(String settings, String hosts, String servers) {
     private static final String SETTING = String.join(
             "|",
             "bind-interfaces|local=/onlink/|cache-size=0|no-hosts|dhcp-authoritative|dhcp-fqdn",
+            "strict-order|dhcp-ignore-clid|# host [0-9a-f-]+",
             "addn-hosts=/run/onlink-dns/names|servers-file=/run/onlink-dns/servers|dhcp-leasefile=/var/lib/onlink-dns/leases",
             "domain=[\\w.-]+\\.onlink|(bridge-interface|shared-network|no-dhcp-interface)=[\\w.-]+,[\\w.*-]+",
             "(listen-address=|dhcp-range=|dhcp-option=option:(router|dns-server)|dhcp-option-force=option:mtu)[0-9.,]+m?");
@@ -106,7 +113,10 @@ public record ResolverFiles(String settings, String hosts, String servers) {
                 .anyMatch(i -> name.charAt(i) == '.' && domains.contains(name.substring(i + 1)));
     }
 
-    /** Without a cache, a peer's answer cannot plant addresses for other names, and a new address counts at once. */
+    /**
+     * Without a cache, a peer's answer cannot plant addresses for other names, and a new address counts at once. Only the host's first
+     * name server may know internal names, so dnsmasq must not prefer a faster one.
+     */
     private static String settings(String domain, Network network, String tunnel) {
         Prefix pool = network.pools().get(0);
         return """
@@ -116,6 +126,7 @@ public record ResolverFiles(String settings, String hosts, String servers) {
                 local=/onlink/
                 cache-size=0
                 no-hosts
+                strict-order
                 addn-hosts=%4$s/names
                 servers-file=%4$s/servers
                 """.formatted(Network.RESOLVER, pool.tunnelAddress(), domain, DIRECTORY)
@@ -124,7 +135,10 @@ public record ResolverFiles(String settings, String hosts, String servers) {
                         .orElse("");
     }
 
-    /** dnsmasq would take port 53 of each link on which it serves DHCP, but Podman needs that port. So the bridge counts as {@link #LINK}. */
+    /**
+     * dnsmasq would take port 53 of each link on which it serves DHCP, but Podman needs that port. So the bridge counts as {@link #LINK}.
+     * Leases follow the MAC address, because clones of one image send the same client identifier.
+     */
     private static String dhcp(Network network, Prefix pool, Prefix guests, String tunnel) {
         return """
                 bridge-interface=%1$s,%2$s
@@ -136,6 +150,7 @@ public record ResolverFiles(String settings, String hosts, String servers) {
                 dhcp-option-force=option:mtu,%10$s
                 dhcp-authoritative
                 dhcp-fqdn
+                dhcp-ignore-clid
                 dhcp-leasefile=/var/lib/onlink-dns/leases
                 """.formatted(
                         LINK,
@@ -150,9 +165,14 @@ public record ResolverFiles(String settings, String hosts, String servers) {
                         network.mtu());
     }
 
+    /** The same files with a comment that stands for these facts, so that other facts restart dnsmasq. */
+    ResolverFiles on(String host) {
+        return new ResolverFiles(settings + "# host " + hash(host), hosts, servers);
+    }
+
     /** Whether this host has any files of dnsmasq. */
     public static boolean exist() {
-        return Files.exists(DIRECTORY) || Files.exists(LEASES, LinkOption.NOFOLLOW_LINKS);
+        return Files.exists(DIRECTORY) || Files.exists(SAVED) || Files.exists(LEASES, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** The hosts that get no name, because theirs lies in the domain of another host. */

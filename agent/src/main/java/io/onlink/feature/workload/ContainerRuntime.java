@@ -32,6 +32,9 @@ public enum ContainerRuntime {
     /** Exists if a command has created Podman's network. The agent cannot see the network, because only root may read Podman's directory. */
     public static final Path PODMAN_UNDO = Path.of("/etc/onlink/undo/podman");
 
+    /** The field of Podman's network that names our name server. Podman reads it from version 4.4 on. */
+    public static final String PODMAN_RESOLVER = " \"network_dns_servers\": [\"" + Network.RESOLVER + "\"],";
+
     /** Podman requires 64 hexadecimal digits that none of its other networks has. These start with "onlink". */
     private static final String PODMAN_ID = "6f6e6c696e6b" + "0".repeat(52);
 
@@ -97,8 +100,7 @@ public enum ContainerRuntime {
                         each(network, ", ", pool -> range(network, pool, ", \"lease_range\": {\"end_ip\": \"END\"}")),
                         network.has(Family.IPV6),
                         network.mtu(),
-                        // Podman reads this from version 4.4 on.
-                        network.dns() ? " \"network_dns_servers\": [\"" + Network.RESOLVER + "\"]," : "");
+                        network.dns() ? PODMAN_RESOLVER : "");
     }
 
     /**

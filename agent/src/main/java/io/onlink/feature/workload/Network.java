@@ -4,6 +4,8 @@ import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +38,9 @@ public record Network(
     /** The address of the name server on every host. Podman's own server has the address of the gateway. */
     public static final Ipv4 RESOLVER = Ipv4.parse("169.254.114.53");
 
+    /** Root keeps dnsmasq's settings here for the next boot, once dnsmasq has started. Podman must not use the name server earlier. */
+    public static final Path RESOLVER_HAS_RUN = Path.of("/var/lib/onlink-names/dnsmasq.conf");
+
     /** The label of a Docker network that leaves room for guests. */
     public static final String RANGE_LABEL = "onlink.range";
 
@@ -54,7 +59,7 @@ public record Network(
                 Math.max(mtu, least),
                 config.masquerade(),
                 config.forwardRules(),
-                config.dns(),
+                config.dns() && Files.exists(RESOLVER_HAS_RUN),
                 config.dhcp());
     }
 

@@ -72,7 +72,12 @@ public final class NetworkSetup implements AutoCloseable {
         this.isService = config.location().isDefault();
         this.request = new RootRequest(config.runDir(), Duration.ofSeconds(20));
         this.acceptRa = config.bridge().map(ProcFiles::acceptRa);
-        Stream.of(files.environment(), files.podman(), ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY)
+        Stream.of(
+                        files.environment(),
+                        files.podman(),
+                        ContainerRuntime.PODMAN_FILE,
+                        ContainerRuntime.PODMAN_COPY,
+                        Network.RESOLVER_HAS_RUN)
                 .forEach(file -> watched.add(file.toFile()));
         cni.ifPresent(directory -> Collections.addAll(
                 watched,
