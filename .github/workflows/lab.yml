@@ -35,7 +35,7 @@ jobs:
       # The cache lasts for a month at most, so that the lab gets new kernels and tools.
       - id: month
         run: date +value=%Y-%m >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: ${{ env.XDG_CACHE_HOME }}
           key: ${{ inputs.name }}-${{ steps.month.outputs.value }}-${{ hashFiles('**/pom.xml', 'lab/lib/kernel-options', 'lab/lib/releases.sh') }}
@@ -57,7 +57,7 @@ jobs:
           PATH=${PATH//$JAVA_HOME\/bin:/} && unset JAVA_HOME
           ${{ inputs.command }}
         shell: bash
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: logs-${{ github.run_attempt }}-${{ inputs.name }}

@@ -11,7 +11,7 @@
 
 Name: onlink
 Version: %{onlink_version}
-Release: 1
+Release: %{onlink_release}
 Summary: IPIP mesh between Linux hosts
 License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND LGPL-2.1-only AND MIT AND BSD-2-Clause AND BSD-3-Clause
 # Java's libraries are not for other packages.

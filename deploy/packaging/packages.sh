@@ -50,11 +50,14 @@ debian_depends() {
   done
 }
 
+# A package with a newer Java has a higher version, so that apt and dnf install it. The name of its file stays the same.
+java_revision() { say "java$(jdk_property "$WORK/$ARCH/jdk" JAVA_VERSION | tr -c '0-9a-z\n' .)"; }
+
 make_deb() (
   local build=$WORK/$ARCH/deb root=$WORK/$ARCH/deb/debian/onlink built_using='' depends file
   install_files "$root" vendor-completions
   for file in deploy/debian/*; do with_lifecycle "$file" >"$build/debian/${file##*/}"; done
-  printf 'onlink (%s) stable; urgency=medium\n\n  * See CHANGELOG.md.\n\n -- %s  %s\n' "$VERSION" \
+  printf 'onlink (%s) stable; urgency=medium\n\n  * See CHANGELOG.md.\n\n -- %s  %s\n' "$VERSION+$(java_revision)" \
     "$(sed -n 's/^Maintainer: //p' deploy/debian/control)" "$(date -Rud "@$SOURCE_DATE_EPOCH")" >"$build/debian/changelog"
   # A change of this file would make dpkg ask a question on every configured host.
   install -Dm 644 deploy/debian/onlink.yaml -t "$root/etc/onlink"
@@ -76,20 +79,20 @@ make_deb() (
   dh_installdeb
   dh_gencontrol -- "-Vjava:Source=$built_using" "-Vshlibs:Depends=$depends"
   dh_md5sums
-  dh_builddeb --destdir="$DIST" >/dev/null
+  dh_builddeb --destdir="$DIST" --filename="onlink_${VERSION}_$ARCH.deb" >/dev/null
 )
 
 make_rpm() {
   install_files "$WORK/$ARCH/rpm/files" site-functions
   date_files "$WORK/$ARCH/rpm/files"
-  build_rpm "$WORK/$ARCH/rpm" "${VERSION//-/\~}" "${PROCESSOR[$ARCH]}"
-  mv "$WORK/$ARCH"/rpm/RPMS/*/*.rpm "$DIST/"
+  build_rpm "$WORK/$ARCH/rpm" "${VERSION//-/\~}" "${PROCESSOR[$ARCH]}" "1.$(java_revision)"
+  mv "$WORK/$ARCH"/rpm/RPMS/*/*.rpm "$DIST/onlink-${VERSION//-/\~}-1.${PROCESSOR[$ARCH]}.rpm"
 }
 
-# build_rpm DIRECTORY VERSION PROCESSOR: packs DIRECTORY/files into a file under DIRECTORY/RPMS.
+# build_rpm DIRECTORY VERSION PROCESSOR [RELEASE]: packs DIRECTORY/files into a file under DIRECTORY/RPMS.
 build_rpm() {
   with_lifecycle "$REPO/deploy/packaging/onlink.spec" >"$1/onlink.spec"
-  rpmbuild -bb --target "$3-linux" -D "_topdir $1" -D "_tmppath $1" -D "_dbpath $1/db" -D "onlink_version $2" \
+  rpmbuild -bb --target "$3-linux" -D "_topdir $1" -D "_tmppath $1" -D "_dbpath $1/db" -D "onlink_version $2" -D "onlink_release ${4:-1}" \
     -D "onlink_glibc $(needed_glibc "$1/files")" -D "onlink_libraries $(needed_libraries "$1/files" | sed 's/$/()(64bit)/' | paste -sd ' ')" \
     "$1/onlink.spec" >"$1/log" 2>&1 || die "rpmbuild: $(<"$1/log")"
 }

@@ -127,7 +127,7 @@ add_ipv6() {
 }
 
 # runs_version HOST PACKAGE
-runs_version() { [[ $(metric_label "$1" onlink_build_info version) == "$(dpkg-deb -f "$FILES/$2" Version)" ]]; }
+runs_version() { [[ $(metric_label "$1" onlink_build_info version) == "$(dpkg-deb -f "$FILES/$2" Version | sed 's/+.*//')" ]]; }
 service_state() { at "$1" "systemctl show -P $2 onlink"; }
 service_has() { [[ $(service_state "$1" "$2") == "$3" ]]; }
 

@@ -16,11 +16,25 @@
   register: onlink_download
   when: "'://' in onlink_package"
 
+# Automatic updates may hold dpkg's lock, and the module does not wait for it with a file.
 - name: Install the Debian package
   ansible.builtin.apt:
     deb: "{{ onlink_file }}"
   register: onlink_apt
+  until: onlink_apt is succeeded or onlink_apt | string is not search('[ /]lock')
+  retries: 60
+  delay: 10
   when: onlink_file.endswith('deb') and not (ansible_check_mode and onlink_fetched)
+
+- name: Install a changed Debian package of the same version
+  ansible.builtin.apt:
+    deb: "{{ onlink_file }}"
+    force: true
+  register: onlink_again
+  until: onlink_again is succeeded or onlink_again | string is not search('[ /]lock')
+  retries: 60
+  delay: 10
+  when: onlink_file.endswith('deb') and onlink_fetched and onlink_apt is not changed and not ansible_check_mode
 
 - name: Install the rpm
   ansible.builtin.dnf:
@@ -30,8 +44,18 @@
   when: onlink_file.endswith('rpm') and not (ansible_check_mode and onlink_fetched)
 
 # dnf installs recommended packages by itself.
+- name: Look for dnsmasq
+  ansible.builtin.stat:
+    path: /usr/sbin/dnsmasq
+    get_checksum: false
+    get_mime: false
+    get_attributes: false
+  register: onlink_dnsmasq
+  when: onlink_file.endswith('deb') and '--dns=true' in onlink_flags
+
 - name: Install dnsmasq
   ansible.builtin.apt:
     name: dnsmasq-base
-    update_cache: "{{ not onlink_key.stat.exists }}" # a new host may have no package lists
-  when: onlink_file.endswith('deb') and '--dns=true' in onlink_flags
+    update_cache: true # the package lists may be missing or outdated
+    lock_timeout: 600
+  when: onlink_dnsmasq is not skipped and not onlink_dnsmasq.stat.exists

@@ -22,7 +22,7 @@ onlink_set_flags: "{{ ['--json', '--brief'] + (['--dry-run'] if ansible_check_mo
 # With --check, a host may lack the new package, and its commands cannot run.
 onlink_has_command: "{{ not (ansible_check_mode and (onlink_fetched or onlink_installed)) }}"
 onlink_fetched: "{{ onlink_copy is changed or onlink_download is changed }}"
-onlink_installed: "{{ onlink_apt is changed or onlink_dnf is changed }}"
+onlink_installed: "{{ onlink_apt is changed or onlink_again is changed or onlink_dnf is changed }}"
 
 # What this run has found on the hosts of the mesh. Hosts that are out of reach, or outside --limit, are missing.
 onlink_seen: >-
