@@ -90,11 +90,7 @@ public interface Platform {
                 .stream()
                 .toList();
         BootSettings.keep(config, links.subnets(), startup.memory().directory());
-        EarlyWorkloads.keep(
-                config,
-                links.subnets(),
-                startup.kernel().dump(),
-                startup.memory().directory());
+        list.add(EarlyWorkloads.keeper(config, links.subnets(), startup.memory().directory()));
         WireGuardKeyPair wireGuard = startup.nodeKey().wireGuard();
         Carriers carriers = startup.host()
                 .carriers(

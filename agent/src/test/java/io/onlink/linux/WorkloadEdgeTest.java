@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.workload.nft.NatScope;
 import io.onlink.feature.workload.nft.NatTable;
@@ -113,7 +114,7 @@ class WorkloadEdgeTest {
                                         .split(" ", -1)),
                         Map.of());
         try (LinuxKernel kernel = LinuxKernel.open("mesh0")) {
-            EarlyWorkloads.keep(config, SUBNETS, kernel.dump(), StateDirectory.of(state));
+            ListFile.workloads(StateDirectory.of(state)).keepNow(EarlyWorkloads.lines(config, SUBNETS, kernel.dump()));
         }
     }
 

@@ -19,6 +19,7 @@ import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
@@ -87,8 +88,8 @@ public final class HostCommands {
                 call.flags(), call.environment(), call.streams().err()::println);
         // Guests get no bridge unless the rules protect them.
         EarlyAccess.write(config);
-        Optional<EarlyWorkloads> workloads = EarlyWorkloads.read(config.stateDir());
         call.out().println(EarlyBridge.create(config));
+        Optional<EarlyWorkloads> workloads = EarlyWorkloads.read(config.stateDir());
         if (workloads.isPresent()) {
             workloads.get().restore();
         }
@@ -209,6 +210,7 @@ public final class HostCommands {
             }
             // An agent with another run directory may share the disk with the service.
             if (agent.isDefault()) {
+                Containers.needResolver().forEach(reason -> System.err.println("onlink: warning: " + reason));
                 ResolverService.remove();
                 HostFiles.delete(Path.of("/run/onlink-subnet.env"));
                 writeNames(List.of());

@@ -4,6 +4,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Tree;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,7 @@ public final class Containers {
     /** The same for the name server. Podman's containers need it only if they name it themselves. */
     public static List<String> needResolver() throws ExitException {
         List<String> reasons = new ArrayList<>();
-        if (Files.exists(Network.RESOLVER_HAS_RUN)) {
+        if (ResolverFiles.exist()) {
             named(Running::usesResolver)
                     .forEach(names -> reasons.add("these containers would lose their name server: " + names
                             + "; create them again without " + Network.RESOLVER));

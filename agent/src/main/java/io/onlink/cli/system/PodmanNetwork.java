@@ -51,9 +51,8 @@ public final class PodmanNetwork {
             boolean linked = target.equals(Optional.of(ContainerRuntime.PODMAN_COPY));
             boolean resolver = text.contains(ContainerRuntime.PODMAN_RESOLVER);
             if (linked && Files.exists(RUN_DIR) && resolver != present().contains(ContainerRuntime.PODMAN_RESOLVER)) {
-                // Podman reads the field only for its first container. This command writes through the link. Before
-                // 4.4,
-                // it fails harmlessly.
+                // Podman reads the field only for its first container.
+                // This command writes through the link. Before Podman 4.4, it fails harmlessly.
                 Programs.run(
                         "podman",
                         "network",

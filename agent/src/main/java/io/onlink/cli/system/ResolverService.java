@@ -48,7 +48,7 @@ public final class ResolverService {
                 .or(() -> Optional.of(missing.advise("install it")));
     }
 
-    /** The program that listens on port 53 of all addresses. The unit makes the same check at each start. */
+    /** The program that listens on port 53 of all addresses. At each start, the unit also checks dnsmasq's own addresses. */
     private static Optional<String> portHolder() {
         return Optional.of(Programs.step("port-holder"))
                 .filter(Programs.Result::succeeded)

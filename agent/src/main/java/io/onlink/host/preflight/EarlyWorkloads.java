@@ -5,9 +5,12 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
+import io.onlink.feature.Subsystem;
 import io.onlink.feature.names.ResolverTable;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkCheck;
@@ -43,18 +46,45 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     private static final List<Setting> STORED = List.of(
             Setting.TUNNEL, Setting.BRIDGE, Setting.MASQUERADE, Setting.FORWARD_RULES, Setting.IP_FORWARD, Setting.DNS);
 
-    /** Docker turns forwarding on itself, and only then gives the chain FORWARD the policy DROP. */
-    private static final Path DOCKER = Path.of("/var/lib/docker");
+    /** A Docker that starts at boot turns forwarding on itself, and only then gives the chain FORWARD the policy DROP. */
+    private static final Path DOCKER = Path.of("/etc/systemd/system/multi-user.target.wants/docker.service");
 
-    /** Stores the present state. It stores nothing while another link has the subnet, because the gateway's address may be a router's. */
-    public static void keep(Config config, List<Prefix> subnets, Dump dump, StateDirectory state)
-            throws KernelException {
-        Network network = Network.of(config, subnets, 0);
-        if (config.kubernetes()
-                || !(config.masquerade() || config.dns())
-                || NetworkCheck.subnetInUse(network, dump.links()).isPresent()) {
+    /** The subsystem that stores the state again whenever the links change. */
+    public static Subsystem keeper(Config config, List<Prefix> subnets, StateDirectory state) {
+        ListFile<String> file = ListFile.workloads(state);
+        boolean needed = !config.kubernetes() && (config.masquerade() || config.dns());
+        if (!needed) {
             state.delete(StateFile.WORKLOADS);
-            return;
+        }
+        return new Subsystem() {
+            private List<String> links = List.of();
+
+            @Override
+            public void afterPass(PassReport report) {
+                ReconcileResult result = report.result();
+                if (!needed || result == null) {
+                    return;
+                }
+                List<String> now = result.dump().links().stream()
+                        .map(link -> link.name() + link.addresses())
+                        .toList();
+                try {
+                    if (!now.equals(links)) {
+                        file.keepNow(lines(config, subnets, result.dump()));
+                        links = now;
+                    }
+                } catch (KernelException e) {
+                    // The next pass tries again.
+                }
+            }
+        };
+    }
+
+    /** The content of the file. It is empty while another link has the subnet, because the gateway's address may be a router's. */
+    public static List<String> lines(Config config, List<Prefix> subnets, Dump dump) throws KernelException {
+        Network network = Network.of(config, subnets, 0);
+        if (NetworkCheck.subnetInUse(network, dump.links()).isPresent()) {
+            return List.of();
         }
         List<String> lines = new ArrayList<>();
         STORED.stream()
@@ -64,7 +94,7 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
         config.overlay().forEach(prefix -> lines.add(BootSettings.flag(Setting.OVERLAY_CIDR, prefix)));
         lines.addAll(BridgePort.containerBridges(dump.links(), network.bridge(), dump.gateways())
                 .except());
-        ListFile.workloads(state).keepNow(lines);
+        return lines;
     }
 
     /** Empty if nothing is stored. */

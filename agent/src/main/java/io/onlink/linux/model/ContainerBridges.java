@@ -16,6 +16,16 @@ public record ContainerBridges(List<String> names, List<String> except) {
     public static final ContainerBridges NONE = new ContainerBridges(List.of(), List.of());
     public static final ContainerBridges USUAL = new ContainerBridges(List.of("br-+", "docker0", "podman+"), List.of());
 
+    /** Only those of the bridges that exist now. */
+    public ContainerBridges among(List<Link> links) {
+        return new ContainerBridges(
+                links.stream()
+                        .map(Link::name)
+                        .filter(link -> (names.contains(link) || hasUsualName(link)) && !except.contains(link))
+                        .toList(),
+                List.of());
+    }
+
     public static boolean hasUsualName(String link) {
         return USUAL.names.stream()
                 .anyMatch(name -> name.endsWith("+") ? link.startsWith(name.replace("+", "")) : link.equals(name));

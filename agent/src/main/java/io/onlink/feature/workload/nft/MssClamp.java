@@ -19,7 +19,8 @@ import java.util.List;
  * </ul>
  */
 final class MssClamp {
-    static final NftChain FORWARD = new NftChain("forwarded", NftUapi.NF_INET_FORWARD, -150);
+    /** After IPVS (100), whose replies look invalid until it has translated them. {@link NatTable} has rules here too. */
+    static final NftChain FORWARD = new NftChain("forwarded", NftUapi.NF_INET_FORWARD, 150);
 
     /** After {@code srcnat} (100), which gives the reply its local source address back. */
     private static final NftChain INPUT = new NftChain("clamp_input", NftUapi.NF_INET_LOCAL_IN, 150);

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  *   <li>Packets from this node's subnets keep their source inside the overlay, and are masqueraded outside it. The destination
  *       decides, not the outgoing link: the kernel translates a whole connection as it did the first packet, and that one takes the
  *       default route while a peer is away.
- *   <li>Packets that this host sends or port-forwards into the mesh get the tunnel's address. Other packets keep theirs, so the
+ *   <li>Packets that this host sends or port-forwards into the mesh get the tunnel's address. Other machines' packets keep theirs, so the
  *       peer's guard drops them: a neighbour of this host cannot enter the mesh.
  *   <li>Packets from the mesh to a LAN of this node are masqueraded, so that the LAN needs no route back. The LAN cannot
  *       begin a connection into the mesh.
