@@ -27,9 +27,9 @@
   when: onlink_file.endswith('deb') and not (ansible_check_mode and onlink_fetched)
 
 - name: Install a changed Debian package of the same version
-  ansible.builtin.apt:
-    deb: "{{ onlink_file }}"
-    force: true
+  ansible.builtin.command:
+    argv: [dpkg, --force-confold, --install, "{{ onlink_file }}"]
+  changed_when: true
   register: onlink_again
   until: onlink_again is succeeded or onlink_again | string is not search('[ /]lock')
   retries: 60
