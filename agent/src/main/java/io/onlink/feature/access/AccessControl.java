@@ -37,6 +37,7 @@ public final class AccessControl implements Subsystem {
 
     private final Config config;
     private final AccessPolicy policy;
+    private final Bypasses bypasses;
     private final History history;
     private final AccessReconciler reconciler;
     private final AtomicLong repairs = new AtomicLong();
@@ -46,6 +47,7 @@ public final class AccessControl implements Subsystem {
     private AccessControl(Config config, List<Prefix> subnets, History history) throws KernelException {
         this.config = config;
         this.policy = new AccessPolicy(config, subnets);
+        this.bypasses = new Bypasses(policy);
         this.history = history;
         this.reconciler = new AccessReconciler(policy, this::repaired);
     }
@@ -112,6 +114,11 @@ public final class AccessControl implements Subsystem {
                 denials(DenialLog.read(), policy, Senders.of(peers)).forEach(to::problem);
             } catch (KernelException e) {
                 to.problem(Code.DENIED.note("the recent denials are unknown: " + e.text()));
+            }
+            try {
+                bypasses.problem().ifPresent(to::problem);
+            } catch (KernelException e) {
+                to.problem(Code.ACCESS.note("the published ports are unknown: " + e.text()));
             }
         }
     }

@@ -12,9 +12,11 @@ import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +93,20 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
             }
         }
         return new ContainerBridges(names, except);
+    }
+
+    /** All addresses of the containers on a bridge, also those in their other networks. */
+    public static Set<Ip> allAddresses(String bridge) throws KernelException {
+        try (NetlinkConnection connection = NetlinkConnection.open()) {
+            OptionalInt index = new LinkChanges(connection).index(bridge);
+            Set<Ip> addresses = new HashSet<>();
+            for (Veth port : allLinks()) {
+                if (index.equals(OptionalInt.of(port.master))) {
+                    addresses.addAll(peerAddresses(connection, new Veth(port.link, port.master, port.namespace, 0)));
+                }
+            }
+            return addresses;
+        }
     }
 
     private static List<Veth> allLinks() throws KernelException {

@@ -88,6 +88,14 @@ public final class Firewall {
         throw new KernelException("the firewall changed during each of " + READ_ATTEMPTS + " readings", "EINTR");
     }
 
+    /** The rules of Docker, Podman and CNI plugins that forward a port of this host. */
+    public List<PublishedPort> publishedPorts() {
+        return rules.all()
+                .flatMap(rule -> PublishedPort.of(rule).stream())
+                .distinct()
+                .toList();
+    }
+
     /** Whether another program has rules that translate source addresses. */
     public boolean translates() {
         return rules.translates();

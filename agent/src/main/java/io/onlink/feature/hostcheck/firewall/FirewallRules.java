@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Chains, rules and sets of this host's firewall, as the kernel's messages describe them. */
@@ -88,6 +89,9 @@ final class FirewallRules {
     List<BaseChain> baseChains() {
         return baseChains.stream()
                 .filter(chain -> !isTooLarge(chain.name().table()))
+                // The agent removes this chain of NatTable in its first pass.
+                .filter(chain -> !(chain.name().table().name().equals(TableNames.NAT)
+                        && chain.name().name().equals("at_boot")))
                 .toList();
     }
 
@@ -133,6 +137,10 @@ final class FirewallRules {
             }
         });
         return List.copyOf(sentences);
+    }
+
+    Stream<Rule> all() {
+        return rules.values().stream().flatMap(List::stream);
     }
 
     List<Rule> rules(Name chain) {
