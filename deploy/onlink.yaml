@@ -119,6 +119,10 @@ accept-keys: true
 # characters, or prefixes. PORT is tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all. Needs access.
 #allow: [none]
 
+# Whether all hosts are to have this host's access and allow. Invitations then carry both, and 'onlink
+# members' compares them.
+#shared-rules: false
+
 # Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that way),
 # or off.
 #direct: off

@@ -16,6 +16,7 @@ import io.onlink.cli.call.Option;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
+import io.onlink.cli.grant.ThisHost;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.PingCommands;
 import io.onlink.cli.setup.HostPreflight;
@@ -41,6 +42,10 @@ final class CommandTable {
     private static final List<Option> PAGE = with(PLACE, Options.JSON, Options.FORMAT);
     private static final List<Option> INVITE = with(
             PLACE,
+            Options.INVITED,
+            Options.INVITED_AT,
+            Options.RENEW,
+            Options.KNOWN_KEY,
             Options.NEW_NAME,
             Options.NEW_IP,
             Options.NEW_PUBLIC_IP,
@@ -61,6 +66,7 @@ final class CommandTable {
                     Setting.DNS,
                     Setting.DHCP,
                     Setting.CONFIG),
+            Options.GRANTS,
             Options.OPEN_FIREWALL,
             Options.METRICS,
             Options.JSON,
@@ -94,7 +100,7 @@ final class CommandTable {
                     AuthorityCommand::sign,
                     """
                     Print a grant for one node, signed with the key in DIR.
-                    $ onlink authority sign /srv/mesh --name b --node-ip 172.16.0.7 --subnet 10.42.2.0/24 > b.grant"""),
+                    $ onlink authority sign /srv/mesh --name b --node-ip 172.16.0.7 --subnet 10.42.2.0/24 --node-key FINGERPRINT > b.grant"""),
             new Command("show", "Commands", List.of(Options.GRANT, Options.VERIFIER), AuthorityCommand::show, """
                     Verify a grant and print its contents.
                     $ onlink authority show b.grant --authority /srv/mesh/authority.pub"""));
@@ -137,9 +143,9 @@ final class CommandTable {
                         $ onlink init --overlay-cidr 10.42.0.0/16 --encrypt require --open-firewall"""),
                 new Command("invite", SET_UP, INVITE, InviteCommand::run, """
                         Print an invitation for another host. It is as secret as the mesh key.
-                        A grant needs the new host's name and node IP. Without --subnet, it allows any in the overlay.
+                        With grants, run it on the authority's host with a name and an address. It then chooses free subnets.
                         $ onlink invite | ssh root@NEW-HOST onlink join
-                        $ onlink invite --authority /srv/mesh --node-name b --node-ip 172.16.0.7"""),
+                        $ onlink invite web-1 192.0.2.2 | ssh root@192.0.2.2 onlink join"""),
                 new Command(
                         "join",
                         SET_UP,
@@ -288,6 +294,15 @@ final class CommandTable {
                         'onlink key rotate' changes the key of a mesh. To do that by hand, append the new key to the key file on every host; then move it \
                         to the first line on every host; then remove the old key.
                         $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
+                new Command(
+                        "address",
+                        BY_HAND,
+                        with(PAGE, Option.of(Setting.SEED), Option.of(Setting.NODE_IP)),
+                        ThisHost::print,
+                        """
+                        Print the node IP that this host has or would choose.
+                        With --json, it also prints its name, its public address and its public node key. A grant needs these.
+                        $ onlink address"""),
                 new Command("authority", BY_HAND, AUTHORITY, """
                         Create and check grants, which say what a node may claim.
                         $ onlink authority init /srv/mesh"""),

@@ -50,7 +50,14 @@ public final class InvitationPage {
     public static boolean passesOn(Setting setting) {
         return Stream.of(Scope.INVITED, Scope.INVITED_AS_EXTRA, Scope.INVITED_IF_FALSE)
                         .anyMatch(setting::is)
-                || List.of(Setting.SEED, Setting.SUBNET, Setting.HTTP).contains(setting);
+                || List.of(
+                                Setting.SEED,
+                                Setting.SUBNET,
+                                Setting.HTTP,
+                                Setting.SHARED_RULES,
+                                Setting.ACCESS,
+                                Setting.ALLOW)
+                        .contains(setting);
     }
 
     /** The settings that an invitation passes on, without seeds and files. */
@@ -58,7 +65,8 @@ public final class InvitationPage {
         List<String> lines = new ArrayList<>();
         for (Effective line : config.effective()) {
             // Subnets of one size, but not one subnet.
-            boolean shared = line.setting().is(Scope.INVITED)
+            boolean shared = config.sharedRules().contains(line.setting())
+                    || line.setting().is(Scope.INVITED)
                     || line.setting().is(Scope.INVITED_AS_EXTRA)
                     || (line.setting() == Setting.SUBNET && line.value().contains("auto/"));
             if (shared && !line.isDefault()) {

@@ -4,6 +4,7 @@ import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Response;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
 import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Coordinator;
 import io.onlink.feature.rotation.protocol.Transcript;
@@ -49,7 +50,9 @@ final class KeysApi {
             return Response.text(503, "this host has not joined the mesh yet; see 'onlink status'");
         }
         if (mesh.hasAuthority() && request.matches("(plan/.*|describe/.*|gone)/" + KnownNode.NONE)) {
-            return Response.text(409, "this mesh has an authority, which has to sign this; add --authority DIR");
+            return Response.text(
+                    409,
+                    "this mesh has an authority, which has to sign this; run the command on the authority's host, or add --authority DIR");
         }
         BiConsumer<Coordinator, Transcript> command = command(request);
         if (command == null) {
@@ -74,6 +77,7 @@ final class KeysApi {
      * </pre>
      *
      * <p>ID names the first job. SIGNED says that the command has the authority's key, and APPROVAL is its signature. Both are {@code -} without an authority.
+     * The job {@code revoke} takes the words of a signed {@link Removal}, and needs no first job.
      */
     private @Nullable BiConsumer<Coordinator, Transcript> command(String request) {
         String[] words = request.split("/", -1);
@@ -94,6 +98,14 @@ final class KeysApi {
         } else if (request.matches("remove/" + NAME + "/(keep|rotate|force)/" + APPROVAL)) {
             Coordinator.Then then = Coordinator.Then.valueOf(words[2].toUpperCase(Locale.ROOT));
             return (host, out) -> host.remove(new NodeName(words[1]), words[3], then, out);
+        } else if (request.startsWith("revoke/")) {
+            try {
+                Removal removal =
+                        Removal.parse(request.substring("revoke/".length()).replace('/', ' '));
+                return (host, out) -> host.revoke(removal, out);
+            } catch (IllegalArgumentException e) {
+                return null;
+            }
         }
         return null;
     }

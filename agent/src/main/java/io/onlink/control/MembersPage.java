@@ -102,6 +102,7 @@ final class MembersPage {
             Map<String, String> settings =
                     new HashMap<>(host.report().map(Report::settings).orElse(Map.of()));
             settings.put(Setting.ENCRYPT.key(), host.encrypt());
+            host.report().ifPresent(any -> settings.putIfAbsent(Setting.SHARED_RULES.key(), "false"));
             settings.forEach((setting, value) -> all.computeIfAbsent(setting, any -> new TreeMap<>())
                     .computeIfAbsent(value, any -> new ArrayList<>())
                     .add(host.name()));

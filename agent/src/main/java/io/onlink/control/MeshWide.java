@@ -24,7 +24,7 @@ public final class MeshWide {
     /** By the keys of the settings. */
     public static Map<String, String> settings(Config config) {
         Map<String, String> values = new LinkedHashMap<>();
-        // Reports of all versions have the switches after the other values, and end with the two settings below.
+        // Reports of all versions have the switches after the other values, and then the two settings below.
         Scope.COMPARED
                 .settings()
                 .filter(setting -> setting != Setting.OVERLAY_CIDR && setting != Setting.HTTP)
@@ -41,6 +41,7 @@ public final class MeshWide {
                                 listen.address().filter(Ipv4::isLoopback).isEmpty())
                         .map(listen -> "node-ip:" + listen.port())
                         .orElse("local"));
+        config.sharedRules().forEach(setting -> values.put(setting.key(), unordered(config.text(setting))));
         return values;
     }
 

@@ -36,6 +36,7 @@ import io.onlink.core.state.StateDirectory;
 import io.onlink.daemon.RunControl.End;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.Subsystems;
+import io.onlink.feature.address.GrantReport;
 import io.onlink.feature.address.NatHosts;
 import io.onlink.feature.kubernetes.Cluster;
 import io.onlink.feature.names.HostNames;
@@ -305,6 +306,7 @@ public final class Daemon {
                         given, startup.keys().keyring(), startup.grants().authority()),
                 rotations::gone,
                 driver.delivery()::send));
+        startup.grants().authority().ifPresent(authority -> subsystems.add(new GrantReport(given, authority, self)));
         Peer host = new Peer(self.name(), self.nodeIp(), startup.links().subnets(), 0, self.features());
         subsystems.add(
                 new HostNames(given, host, HostsFile.SYSTEM, () -> api.status().paths()));

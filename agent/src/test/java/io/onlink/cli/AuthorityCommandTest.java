@@ -68,7 +68,7 @@ class AuthorityCommandTest {
     void initCreatesKeysAndNeverOverwrites() throws IOException {
         assertThat(run("init DIR/ca")).isZero();
         assertThat(out())
-                .matches("created authority \\[[0-9a-f]{8}]: keep DIR/ca/authority.key secret and off the nodes;"
+                .matches("created authority \\[[0-9a-f]{8}]: keep DIR/ca/authority.key secret;"
                         + " copy DIR/ca/authority.pub to every node\n");
         assertThat(permissions("ca")).isEqualTo("rwx------");
         assertThat(permissions("ca/authority.key")).isEqualTo("rw-------");

@@ -6,12 +6,16 @@ import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.admin.MonitoringCommand;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Streams;
+import io.onlink.cli.grant.AuthorityDirectory;
 import io.onlink.cli.setup.InitCommand;
 import io.onlink.cli.setup.OneAnswer;
 import io.onlink.cli.setup.Preflight;
@@ -19,6 +23,7 @@ import io.onlink.cli.system.HostKeys;
 import io.onlink.cli.system.Service;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
+import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.ListFile;
@@ -39,6 +44,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -626,12 +633,94 @@ class NewHostTest {
         assertThat(run("", "authority", "", "init", other)).isZero();
         host[1] = other;
         assertThat(invite(mesh, host)).isEmpty();
-        assertThat(printed(err).lines())
-                .containsExactly(
-                        "onlink: hosts need a grant in this mesh; give the authority's directory and the new host:"
-                                + " --authority DIR --node-name NAME --node-ip ADDRESS",
-                        "onlink: a grant is for one host; describe it with --node-name NAME --node-ip ADDRESS",
+        assertThat(printed(err))
+                .contains(
+                        "warning: this grant covers the subnets of all hosts",
+                        "hosts need a grant in this mesh",
+                        "a grant is for one host",
                         "onlink: " + other + " is not the authority of this mesh");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a/authority, 172.16.0.1, true, this host has a new grant",
+        "other, 172.16.0.1, true, not signed by this mesh's authority",
+        "a/authority, 172.16.0.7, true, does not fit this host",
+        "a/authority, 172.16.0.1, false, for another node key"
+    })
+    void renewalMustFitTheHost(String signer, String address, boolean ownKey, String expected) throws Exception {
+        assertThat(init("--grants", "--node-name=a")).as(printed(err)).isZero();
+        assertThat(run("", "authority", "", "init", file("other").toString())).isZero();
+        NodeKeyPair key = ownKey
+                ? NodeKeyFile.read(file("a/state"), "a").orElseThrow()
+                : NodeKeyPair.generate(new SplittableRandom(1));
+        AuthorityDirectory authority = new AuthorityDirectory(file(signer));
+        String grant = authority.sign(
+                new Grant(
+                        "a",
+                        List.of(Ipv4.parse(address)),
+                        List.of(Prefix.parse("10.50.0.0/23")),
+                        Optional.of(key.key().fingerprint())),
+                Optional.empty());
+        String renewal = new Invitation(
+                        List.of("overlay-cidr=10.50.0.0/16"),
+                        Map.of(
+                                Setting.KEY_FILE,
+                                Files.readString(file("a/key")),
+                                Setting.AUTHORITY,
+                                authority.publicKey(),
+                                Setting.GRANT,
+                                grant))
+                .text();
+
+        int status = run(renewal, "join", "a");
+
+        assertThat(printed(out) + printed(err)).contains(expected);
+        assertThat(Files.readString(file("a/grant")).equals(grant)).isEqualTo(status == 0);
+        assertThat(join("b", renewal)).isEqualTo(78);
+        assertThat(printed(err)).contains("only renews the grant of a member");
+    }
+
+    @Test
+    void authorityOfAnEarlierMeshIsNotUsed() throws Exception {
+        assertThat(init("--grants")).as(printed(err)).isZero();
+        for (String name : List.of("onlink.yaml", "authority.pub", "grant")) {
+            Files.delete(file("a/" + name));
+        }
+        Files.move(file("a/state"), file("earlier"));
+
+        assertThat(init("--grants")).isEqualTo(78);
+        assertThat(init()).isZero();
+        assertThat(init("--grants")).isEqualTo(78);
+        assertThat(printed(err).lines())
+                .filteredOn(line -> line.contains("belongs to an earlier mesh"))
+                .hasSize(2);
+        assertThat(invite(MESH, "--node-name=x")).contains("node-name=x");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "web-*, ''",
+        "web-*, 2001:db8::1 1 ::1 22",
+        "*, 192.0.2.9 1 192.0.2.1 22",
+        "web-* 192.0.2.7, 192.0.2.9 1 192.0.2.1 22",
+        "web-* --renew, 192.0.2.9 1 192.0.2.1 22"
+    })
+    void groupTakesOnlyTheAddressOfItsConnection(String arguments, String connection) throws Exception {
+        assertThat(init("--grants")).as(printed(err)).isZero();
+        environment.put("SSH_CONNECTION", connection);
+
+        assertThat(invite(MESH + "authority=" + file("a/authority.pub") + "\n", arguments.split(" ", -1)))
+                .isEmpty();
+        assertThat(printed(err)).contains("is for the forced command");
+    }
+
+    @Test
+    void newHostWaitsUntilTheMeshChecksGrants() throws Exception {
+        assertThat(init("--grants")).as(printed(err)).isZero();
+
+        assertThat(invite(MESH, "b", "192.0.2.2")).isEmpty();
+        assertThat(printed(err)).contains("does not check grants yet");
     }
 
     private int init(String... more) {

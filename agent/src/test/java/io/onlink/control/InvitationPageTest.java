@@ -127,4 +127,11 @@ class InvitationPageTest {
                 node.build(),
                 Map.of(Ipv4.parse("172.16.0.8"), Ipv4.parse("203.0.113.8")));
     }
+
+    @Test
+    void rulesAreSharedOnlyOnRequest() throws Exception {
+        assertThat(page(0, "--access=enforce", "--allow=web-*:tcp/80")).doesNotContain("access", "allow");
+        assertThat(page(0, "--access=enforce", "--allow=web-*:tcp/80", "--shared-rules=true"))
+                .contains("access=enforce\nallow=web-*:tcp/80\nshared-rules=true\n");
+    }
 }

@@ -157,6 +157,13 @@ public record Config(
         return text(Setting.DHCP).equals("true");
     }
 
+    /** The settings that all hosts share with {@code shared-rules}; none without it. */
+    public List<Setting> sharedRules() {
+        return text(Setting.SHARED_RULES).equals("true")
+                ? List.of(Setting.SHARED_RULES, Setting.ACCESS, Setting.ALLOW)
+                : List.of();
+    }
+
     public AccessMode access() {
         return ValueParser.choice(AccessMode.class, text(Setting.ACCESS));
     }

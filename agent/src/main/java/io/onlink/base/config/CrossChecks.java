@@ -271,6 +271,7 @@ final class CrossChecks {
     }
 
     private void checkAccess() {
+        var unused = values.one(Setting.SHARED_RULES, ValueParser::bool, false);
         Config.AccessMode mode = values.one(
                 Setting.ACCESS, text -> ValueParser.choice(Config.AccessMode.class, text), Config.AccessMode.OFF);
         if (!values.manyUnless("none", Setting.ALLOW, AccessRule.MAX_RULES, new AccessRule.ListParser()::next)

@@ -179,6 +179,10 @@ public enum Setting {
             Form.many("RULE", "", "none"),
             "An access rule, FROM:PORT or FROM:PORT@TO; at most 64. FROM and TO are node names, in which * stands for any characters, or prefixes. PORT is tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all. Needs access.",
             "The same list on all hosts, such as ops-*:all,web-*:tcp/5432@db-*."),
+    SHARED_RULES(
+            Form.one("BOOLEAN", "", "false").scope(UNREPORTED),
+            "Whether all hosts are to have this host's access and allow. Invitations then carry both, and 'onlink members' compares them.",
+            "true on all hosts, so that no new host starts without rules. Versions before 0.6.0 refuse such an invitation."),
     DIRECT(
             Form.one("WHEN", "", "off").scope(INVITED, COMPARED),
             "Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that"

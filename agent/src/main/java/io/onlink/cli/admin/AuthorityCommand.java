@@ -9,37 +9,21 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Option;
 import io.onlink.cli.call.Options;
+import io.onlink.cli.grant.AuthorityDirectory;
 import io.onlink.core.mesh.grant.Authority;
-import io.onlink.core.mesh.grant.AuthorityKey;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Stream;
 
-/** {@code onlink authority}: creates the authority's key and signs grants. Not run on nodes: the key stays off them. */
+/** {@code onlink authority}: creates the authority's key and signs grants by hand. It needs no agent, so the key can stay off the hosts. */
 public final class AuthorityCommand {
-    private static final String PRIVATE_KEY = "authority.key";
-    private static final String PUBLIC_KEY = "authority.pub";
-
-    /** The largest private key file that is read, in bytes. */
-    private static final int MAX_KEY_FILE = 8192;
-
     private AuthorityCommand() {}
 
     public static int init(Invocation call) throws ExitException {
@@ -103,32 +87,10 @@ public final class AuthorityCommand {
     }
 
     private static void createKeys(Path directory, PrintStream out) throws IOException {
-        Files.createDirectories(directory, mode("rwx------"));
-        for (String file : List.of(PRIVATE_KEY, PUBLIC_KEY)) {
-            // A new file next to an old one would not match it.
-            if (Files.exists(directory.resolve(file), LinkOption.NOFOLLOW_LINKS)) {
-                throw new FileAlreadyExistsException(directory.resolve(file).toString());
-            }
-        }
-        AuthorityKey.Files files = AuthorityKey.generate();
-        create(directory.resolve(PRIVATE_KEY), "rw-------", files.privatePem());
-        create(directory.resolve(PUBLIC_KEY), "rw-r--r--", files.publicPem());
-        out.println("created authority " + Authority.parse(files.publicPem()).fingerprints() + ": keep "
-                + directory.resolve(PRIVATE_KEY) + " secret and off the nodes; copy " + directory.resolve(PUBLIC_KEY)
-                + " to every node");
-    }
-
-    private static void create(Path file, String permissions, String text) throws IOException {
-        Set<StandardOpenOption> options = EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (var channel = Files.newByteChannel(file, options, mode(permissions))) {
-            channel.write(StandardCharsets.US_ASCII.encode(text));
-        }
-        Files.setPosixFilePermissions(
-                file, PosixFilePermissions.fromString(permissions)); // the umask may have removed some
-    }
-
-    private static FileAttribute<Set<PosixFilePermission>> mode(String permissions) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+        Authority created = new AuthorityDirectory(directory).create();
+        out.println("created authority " + created.fingerprints() + ": keep "
+                + directory.resolve(AuthorityDirectory.PRIVATE_KEY) + " secret; copy "
+                + directory.resolve(AuthorityDirectory.PUBLIC_KEY) + " to every node");
     }
 
     private static void printGrant(Path directory, Invocation call) throws IOException {
@@ -139,30 +101,9 @@ public final class AuthorityCommand {
                 call.values(Options.NODE_KEY).stream()
                         .map(key -> key.toLowerCase(Locale.ROOT))
                         .findFirst());
-        GrantToken token = sign(directory, grant);
+        GrantToken token = new AuthorityDirectory(directory).key().sign(grant);
         call.out().println("# " + grant);
         call.out().println(token.base64());
-    }
-
-    /**
-     * Signs a grant with the authority in that directory.
-     *
-     * @throws IllegalArgumentException if its key cannot be used, with a message for people
-     */
-    static GrantToken sign(Path directory, Grant grant) throws IOException {
-        return key(directory).sign(grant);
-    }
-
-    /** Throws as {@link #sign(Path, Grant)} does. */
-    static AuthorityKey key(Path directory) throws IOException {
-        Path file = directory.resolve(PRIVATE_KEY);
-        Set<PosixFilePermission> others = new HashSet<>(Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS));
-        others.removeAll(PosixFilePermissions.fromString("rwx------"));
-        if (!others.isEmpty()) {
-            throw new IllegalArgumentException(file + " is accessible to other users: chmod 600 " + file
-                    + ", or create a new authority if it was read");
-        }
-        return parse(file, () -> AuthorityKey.parse(InputText.read(file, MAX_KEY_FILE)));
     }
 
     private static Stream<String> values(List<String> texts) {

@@ -5,6 +5,9 @@ import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Placeholder;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.grant.Grant;
+import io.onlink.core.mesh.grant.GrantToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -101,7 +105,7 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
         }
     }
 
-    Invitation(List<String> settings, Map<Setting, String> files) {
+    public Invitation(List<String> settings, Map<Setting, String> files) {
         this(settings, files, Extras.NONE);
     }
 
@@ -141,6 +145,19 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
                 .or(() -> Optional.ofNullable(files.get(Setting.GRANT)));
     }
 
+    /** Whether its grant is for the node key that a member has already. */
+    public boolean isRenewal() {
+        return extras.nodeKey.isEmpty()
+                && grant().filter(text -> GrantToken.parse(text).namesKey()).isPresent();
+    }
+
+    /** Its grant, if its own authority has signed that. */
+    public Optional<Grant> verified() {
+        return content(Setting.AUTHORITY)
+                .flatMap(signers -> grant().map(text ->
+                        Authority.parse(signers).verify(GrantToken.parse(text)).grant()));
+    }
+
     /** The content of one of {@link #FILES}. */
     public Optional<String> content(Setting file) {
         return file == Setting.GRANT ? grant() : Optional.ofNullable(files.get(file));
@@ -152,10 +169,11 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
     }
 
     /** The invitation as one line. */
-    String text() {
+    public String text() {
         StringBuilder text = new StringBuilder(START + FORMAT);
         settings.stream()
                 .filter(setting -> !isExtra(setting))
+                .map(setting -> recode(setting, Base64.getEncoder()::encode))
                 .forEach(setting -> text.append(',').append(setting));
         new TreeMap<>(files)
                 .forEach((setting, content) -> text.append(',')
@@ -218,7 +236,7 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
                 byte[] content = Base64.getDecoder().decode(part.substring(part.indexOf('=') + 1));
                 files.put(file.get(), new String(content, StandardCharsets.UTF_8));
             } else {
-                settings.add(part);
+                settings.add(recode(part, Base64.getDecoder()::decode));
             }
         }
         Extras extras = Extras.parse(given.substring(0, start));
@@ -226,6 +244,17 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
                 .filter(Invitation::isExtra)
                 .forEach(settings::add);
         return new Invitation(settings, files, extras);
+    }
+
+    /** Access rules travel in base64, because readers ignore the characters * and @. */
+    private static String recode(String setting, UnaryOperator<byte[]> coding) {
+        String key = Setting.ALLOW.key() + "=";
+        return setting.startsWith(key)
+                ? key
+                        + new String(
+                                coding.apply(setting.substring(key.length()).getBytes(StandardCharsets.UTF_8)),
+                                StandardCharsets.UTF_8)
+                : setting;
     }
 
     /** Whether {@code KEY=VALUE} is a setting that version 0.2.0 would reject. */

@@ -5,7 +5,6 @@ import io.onlink.base.config.InputText;
 import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
-import io.onlink.base.error.IoErrors;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
@@ -14,15 +13,16 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.Answers;
+import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.GrantRequest;
+import io.onlink.cli.grant.Granting;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
-import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.status.Code;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -36,12 +36,25 @@ import java.util.stream.Stream;
 public final class InviteCommand {
     private static final int MAX_RETIRED = 32;
 
+    /** A terminal takes lines of 4,095 characters. Readers of an invitation ignore line breaks. */
+    private static final int MAX_LINE = 4000;
+
     private InviteCommand() {}
 
     public static int run(Invocation call) throws ConfigException, ExitException {
-        String authority = call.value(Options.SIGNER, "");
+        try {
+            return invite(call);
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The settings that the arguments give the invited host. */
+    private static Map<Setting, String> host(Invocation call) {
         Map<Setting, String> host = new EnumMap<>(Setting.class);
-        host.put(Setting.NODE_NAME, call.value(Options.NEW_NAME, ""));
+        host.put(
+                Setting.NODE_NAME,
+                call.values(Options.INVITED).stream().findFirst().orElse(call.value(Options.NEW_NAME, "")));
         host.put(Setting.NODE_IP, call.value(Options.NEW_IP, ""));
         host.put(Setting.PUBLIC_IP, call.value(Options.NEW_PUBLIC_IP, ""));
         host.put(
@@ -52,6 +65,33 @@ public final class InviteCommand {
                 String.join(" ", call.values(Options.NEW_LAN)).strip().replaceAll("[\\s,]+", ","));
         host.values().removeIf(String::isEmpty);
 
+        return host;
+    }
+
+    private static Granting.Wish wish(Invocation call, Map<Setting, String> host) {
+        return new Granting.Wish(
+                host.getOrDefault(Setting.NODE_NAME, ""),
+                Stream.concat(
+                                call.values(Options.INVITED).stream().skip(1),
+                                Stream.of(Setting.NODE_IP, Setting.PUBLIC_IP)
+                                        .map(setting -> host.getOrDefault(setting, ""))
+                                        .filter(word -> !word.matches("|auto|shared|none")))
+                        .map(Ipv4::parse)
+                        .toList(),
+                prefixes(host, Setting.SUBNET),
+                prefixes(host, Setting.LAN));
+    }
+
+    private static List<Prefix> prefixes(Map<Setting, String> host, Setting setting) {
+        return InputText.values(host.getOrDefault(setting, "")).stream()
+                .filter(word -> !word.matches("auto.*|none"))
+                .map(Prefix::parse)
+                .toList();
+    }
+
+    private static int invite(Invocation call) throws ConfigException, ExitException {
+        Map<Setting, String> host = host(call);
+        Optional<AuthorityDirectory> authority = AuthorityDirectory.find(call, Options.SIGNER);
         AgentClient agent = AgentLookup.exact(call);
         Answers.Offer offer = agent.offer();
         List<String> settings = new ArrayList<>(offer.settings());
@@ -62,7 +102,7 @@ public final class InviteCommand {
             if (file.getKey() == Setting.KEY_FILE) {
                 HostKeys keys = HostKeys.read(file.getValue(), offer.stateDir());
                 files.put(Setting.KEY_FILE, keys.current().text());
-                // A terminal takes lines of 4,095 characters.
+
                 retired = keys.retired()
                         .subList(
                                 Math.max(0, keys.retired().size() - MAX_RETIRED),
@@ -72,19 +112,28 @@ public final class InviteCommand {
             }
         }
         Invitation.Extras extras = new Invitation.Extras(retired, witnesses, Optional.empty(), "");
-        if (!authority.isEmpty()) {
+        if (!call.value(Options.SIGNER, "").isEmpty()
+                && call.values(Options.INVITED).isEmpty()
+                && !call.has(Options.RENEW)) {
             NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
             extras = new Invitation.Extras(
                     retired,
                     witnesses,
                     Optional.of(key),
-                    grant(Path.of(authority), host, settings, files, Optional.of(key.key())));
+                    grant(authority.orElseThrow(), host, settings, files, Optional.of(key.key())));
             // Only a host with version 0.2.0 uses this one.
-            files.put(Setting.GRANT, grant(Path.of(authority), host, settings, files, Optional.empty()));
+            files.put(Setting.GRANT, grant(authority.orElseThrow(), host, settings, files, Optional.empty()));
+            new GrantRequest(call, agent, authority.orElseThrow()).checkSubnets(wish(call, host));
+        } else if (authority.isPresent() && host.containsKey(Setting.NODE_NAME)) {
+            GrantRequest.Issued issued = addGrant(new GrantRequest(call, agent, authority.get()), host, files);
+            extras = new Invitation.Extras(
+                    retired, witnesses, issued.key(), issued.key().isPresent() ? issued.grant() : "");
         } else if (files.containsKey(Setting.AUTHORITY)) {
             throw ExitException.config(
-                    "hosts need a grant in this mesh; give the authority's directory and the new host:"
-                            + " --authority DIR --node-name NAME --node-ip ADDRESS");
+                    "hosts need a grant in this mesh; on the authority's host or with --authority DIR, run: onlink invite NAME ADDRESS. Add --renew for a host that has been a member");
+        } else if (!call.values(Options.INVITED).isEmpty() || call.has(Options.RENEW)) {
+            throw ExitException.config(
+                    "this host has no authority, so an invitation cannot be limited to a name; give no arguments, or run: onlink init --grants");
         }
         host.forEach((setting, value) -> {
             settings.removeIf(shared -> shared.startsWith(setting.key() + "="));
@@ -100,8 +149,32 @@ public final class InviteCommand {
                             "# It also has the new host's private node key, which no rotation changes. Do not store it.");
         }
         call.out().println("# On the new host, run 'onlink join' and paste it.");
-        call.out().println(new Invitation(settings, files, extras).text());
+        call.out()
+                .println(new Invitation(settings, files, extras).text().replaceAll(".{" + MAX_LINE + "}(?=.)", "$0\n"));
         return call.written(0);
+    }
+
+    /** Adds the grant to the files, and corrects the settings of the host. It detects its node IP, so that a renewal can follow a move. */
+    private static GrantRequest.Issued addGrant(
+            GrantRequest request, Map<Setting, String> host, Map<Setting, String> files)
+            throws ConfigException, ExitException {
+        if (!files.containsKey(Setting.AUTHORITY) && !request.call().has(Options.RENEW)) {
+            throw ExitException.config(
+                    "this host does not check grants yet, so a new host would not either; first finish the steps of docs/reference/grants.md");
+        }
+        Granting.Wish wish = wish(request.call(), host);
+        GrantRequest.Issued issued = request.issue(wish, Optional.ofNullable(files.get(Setting.AUTHORITY)));
+        files.put(Setting.GRANT, issued.grant());
+        if (issued.key().isEmpty()) {
+            files.putIfAbsent(Setting.AUTHORITY, request.authority().publicKey());
+        }
+        host.put(Setting.NODE_NAME, issued.name());
+        host.remove(Setting.NODE_IP);
+        if (wish.name().endsWith("*")) {
+            host.remove(Setting.SUBNET);
+            host.put(Setting.EPHEMERAL, "true");
+        }
+        return issued;
     }
 
     /** The agent has named the file, so it could be any file of root. */
@@ -124,9 +197,9 @@ public final class InviteCommand {
                         call.streams().err().println("onlink: warning: on the host that invites, " + problem));
     }
 
-    /** A grant for the new host. Without a subnet of its own it may have any in the overlay. */
+    /** The grant for {@code --authority} with {@code --node-name}. Without a subnet of its own it may have any in the overlay. */
     private static String grant(
-            Path directory,
+            AuthorityDirectory directory,
             Map<Setting, String> host,
             List<String> settings,
             Map<Setting, String> files,
@@ -140,31 +213,17 @@ public final class InviteCommand {
                         .map(setting -> setting.substring(overlay.length()))
                         .toList();
         if (!host.containsKey(Setting.NODE_NAME) || !host.containsKey(Setting.NODE_IP) || subnets.isEmpty()) {
-            throw ExitException.config("a grant is for one host; describe it with --node-name NAME --node-ip ADDRESS"
+            throw ExitException.config("a grant is for one host; add its NAME and ADDRESS"
                     + (subnets.isEmpty() ? " --subnet PREFIX" : ""));
         }
-        try {
-            GrantToken grant = AuthorityCommand.sign(
-                    directory,
-                    new Grant(
-                            host.get(Setting.NODE_NAME),
-                            addresses(host, nodeKey),
-                            Stream.concat(
-                                            subnets.stream(),
-                                            InputText.values(host.getOrDefault(Setting.LAN, "")).stream())
-                                    .map(Prefix::parse)
-                                    .toList(),
-                            nodeKey.map(NodeKey::fingerprint)));
-            String signers = files.getOrDefault(Setting.AUTHORITY, "");
-            if (!signers.isEmpty() && Authority.parse(signers).verify(grant).grant() == null) {
-                throw new IllegalArgumentException(directory + " is not the authority of this mesh");
-            }
-            return grant.base64() + "\n";
-        } catch (IOException e) {
-            throw ExitException.config(directory + ": " + IoErrors.text(e));
-        } catch (IllegalArgumentException e) {
-            throw ExitException.config(String.valueOf(e.getMessage()));
-        }
+        return directory.sign(
+                new Grant(
+                        host.get(Setting.NODE_NAME),
+                        addresses(host, nodeKey),
+                        Stream.concat(subnets.stream().map(Prefix::parse), prefixes(host, Setting.LAN).stream())
+                                .toList(),
+                        nodeKey.map(NodeKey::fingerprint)),
+                Optional.ofNullable(files.get(Setting.AUTHORITY)));
     }
 
     /** A host with only a private address may turn out to be behind shared NAT, so it also gets its placeholder. */

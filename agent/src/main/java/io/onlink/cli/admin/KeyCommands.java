@@ -5,21 +5,25 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.call.Interruption;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.KeyJob;
+import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.Holder;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
+import io.onlink.cli.system.SettingsLock;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.grant.AuthorityKey;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
 import io.onlink.feature.rotation.protocol.Transcript;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +37,7 @@ public final class KeyCommands {
 
     private final Invocation call;
     private final AgentClient agent;
+    private final Optional<AuthorityDirectory> directory;
     private final Optional<AuthorityKey> authority;
 
     /** A job of the agent that has ended, perhaps with a statement of what is to happen next. */
@@ -48,17 +53,18 @@ public final class KeyCommands {
     private KeyCommands(Invocation call) throws ConfigException, ExitException {
         this.call = call;
         this.agent = AgentLookup.exact(call);
-        this.authority = call.values(Options.APPROVER).isEmpty()
-                ? Optional.empty()
-                : Optional.of(authority(Path.of(call.value(Options.APPROVER, ""))));
+        this.directory = call.command().options().contains(Options.APPROVER)
+                ? AuthorityDirectory.find(call, Options.APPROVER)
+                : Optional.empty();
+        this.authority = directory.isEmpty() ? Optional.empty() : Optional.of(authority(directory.get()));
     }
 
-    private static AuthorityKey authority(Path directory) throws ExitException {
+    private static AuthorityKey authority(AuthorityDirectory directory) throws ExitException {
         try {
-            return AuthorityCommand.key(directory);
+            return directory.key();
         } catch (IOException e) {
             throw ExitException.config(
-                    "--authority: " + directory + " has no usable authority.key: " + IoErrors.text(e));
+                    "--authority: " + directory.path() + " has no usable authority.key: " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {
             throw ExitException.config(String.valueOf(e.getMessage()));
         }
@@ -86,6 +92,7 @@ public final class KeyCommands {
         boolean force = call.has(Options.FORCE);
         boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
+        commands.revokeListed(name);
         String approval = commands.approve(commands.run(KeyJob.planRemoval(name, commands.signs())));
         Job removal = commands.plan(KeyJob.remove(name, keepKey, force, approval));
         if (removal.statement.isPresent()) {
@@ -98,6 +105,30 @@ public final class KeyCommands {
             commands.carryOut(removal);
         }
         return call.written(0);
+    }
+
+    /** Revokes each node key that the authority has listed for the name. No agent knows the key of an unused invitation. */
+    private void revokeListed(NodeName name) throws ExitException {
+        if (directory.isEmpty()
+                || directory.get().list().stream().noneMatch(one -> one.name().equals(name.text()))) {
+            return;
+        }
+        SettingsLock lock = directory.get().lock(call.streams().err());
+        try (lock) {
+            for (Holder one : directory.get().list()) {
+                if (one.name().equals(name.text())) {
+                    KnownNode node = new KnownNode(
+                            name,
+                            one.addresses().stream().findFirst().orElse(Ipv4.ANY),
+                            one.key(),
+                            KnownNode.Granted.OWN_KEY,
+                            0);
+                    var unused = run(KeyJob.revoke(
+                            new Removal(node, authority.orElseThrow().approve(Removal.statement(node)))));
+                }
+            }
+            directory.get().free(name.text());
+        }
     }
 
     public static int forget(Invocation call) throws ConfigException, ExitException {

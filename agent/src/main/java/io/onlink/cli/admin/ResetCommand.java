@@ -10,6 +10,7 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.grant.AuthorityDirectory;
 import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
@@ -91,6 +92,12 @@ public final class ResetCommand {
         for (Path file : files) {
             HostFiles.delete(file);
             call.out().println("removed: " + file);
+        }
+        AuthorityDirectory authority = AuthorityDirectory.usual(call);
+        if (authority.exists()) {
+            call.out()
+                    .println("kept: " + authority.path()
+                            + "; move it to another member, or delete it if the mesh is gone");
         }
         if (isDefault) {
             deleteIfEmpty(Path.of(Setting.STATE_DIR.defaultText()));

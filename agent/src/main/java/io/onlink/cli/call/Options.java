@@ -40,6 +40,20 @@ public final class Options {
             "RUNTIME",
             "docker, podman or cni. docker-27 is another name of docker. Without it, --apply takes Docker if that runs, or else Podman.");
 
+    public static final Option GRANTS = optional(
+            "--grants",
+            "",
+            "Create an authority, so that each host can use only its own name and subnets. A new mesh also gets encrypt: require. On the authority's host, it renews that host's grant.");
+    public static final Option INVITED =
+            optional("", "NAME", "The name of the host. In the forced command of an SSH key, a group such as 'web-*'.");
+    public static final Option INVITED_AT =
+            optional("", "ADDRESS", "Its node IP. Behind 1:1 NAT, its public address, together with --node-ip.");
+    public static final Option RENEW =
+            optional("--renew", "", "Give a member a new grant. It keeps its node key and its subnets.");
+    public static final Option KNOWN_KEY = optional(
+            "--node-key",
+            "KEY",
+            "For --renew, the key of a member that the authority has not listed; see 'onlink address'.");
     public static final Option NEW_NAME = optional("--node-name", "NAME", "The node-name of the new host.");
     public static final Option NEW_IP = optional("--node-ip", "ADDRESS", "The node-ip of the new host.");
     public static final Option NEW_PUBLIC_IP =
@@ -48,8 +62,10 @@ public final class Options {
             optional("--subnet", "PREFIX", "The subnet of the new host." + Option.REPEATABLE);
     public static final Option NEW_LAN =
             optional("--lan", "PREFIX", "A LAN that the new host offers." + Option.REPEATABLE);
-    public static final Option SIGNER =
-            optional("--authority", "DIR", "Add a grant, signed with the key in this directory.");
+    public static final Option SIGNER = optional(
+            "--authority",
+            "DIR",
+            "Add a grant, signed with the key in this directory.\nDefault: /etc/onlink/authority, if it exists.");
 
     public static final Option DIR = required("", "DIR", "The directory of authority.key and authority.pub.");
     public static final Option NAME = required("--name", "NAME", "The node's name.");
@@ -58,8 +74,10 @@ public final class Options {
             required("--subnet", "PREFIX", "A prefix for its subnets." + Option.REPEATABLE);
     public static final Option NODE_KEY =
             optional("--node-key", "FINGERPRINT", "The only node key that may use it, as 'onlink key list' shows it.");
-    public static final Option APPROVER =
-            optional("--authority", "DIR", "Sign with the key in this directory. A mesh with an authority needs it.");
+    public static final Option APPROVER = optional(
+            "--authority",
+            "DIR",
+            "Sign with the key in this directory.\nDefault: /etc/onlink/authority, if it exists.");
     public static final Option FORCE = optional("--force", "", "Leave hosts behind that cannot get the new key.");
     public static final Option KEEP_KEY =
             optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");

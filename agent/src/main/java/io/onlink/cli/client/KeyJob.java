@@ -2,6 +2,7 @@ package io.onlink.cli.client;
 
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
 import io.onlink.feature.rotation.protocol.Transcript;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,11 @@ public record KeyJob(String words, String statement) {
         return new KeyJob(
                 "remove/" + host + (keepKey ? "/keep/" : force ? "/force/" : "/rotate/") + approval,
                 keepKey ? "" : ROTATION);
+    }
+
+    /** An agent of 0.5.0 lacks this job. */
+    public static KeyJob revoke(Removal removal) {
+        return new KeyJob("revoke/" + removal.toString().replace(' ', '/'), "");
     }
 
     public static KeyJob planForgetting(boolean signs) {

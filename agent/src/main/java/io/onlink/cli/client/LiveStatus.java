@@ -7,6 +7,7 @@ import io.onlink.core.mesh.NodeName;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,8 +18,9 @@ import java.util.stream.Stream;
  * @param subnets those of this host
  * @param carriers the names of the carriers in use, and "relaying" if this host is a relay
  */
-public record LiveStatus(boolean ready, List<Prefix> subnets, List<Host> peers, Set<String> carriers) {
-    static final LiveStatus NONE = new LiveStatus(false, List.of(), List.of(), Set.of());
+public record LiveStatus(
+        boolean ready, Optional<Ipv4> nodeIp, List<Prefix> subnets, List<Host> peers, Set<String> carriers) {
+    static final LiveStatus NONE = new LiveStatus(false, Optional.empty(), List.of(), List.of(), Set.of());
 
     /** A peer. It is silent if gossip has lost its agent. */
     public record Host(NodeName name, Ipv4 nodeIp, boolean behindNat, boolean silent, List<Prefix> subnets) {}
@@ -42,7 +44,14 @@ public record LiveStatus(boolean ready, List<Prefix> subnets, List<Host> peers, 
                         peer.isTrue("silent"),
                         subnetsOf(peer)))
                 .toList();
-        return new LiveStatus(status.isTrue("ready"), subnetsOf(status.at("self")), peers, carriers);
+        return new LiveStatus(
+                status.isTrue("ready"),
+                Optional.of(status.text("self", "node_ip"))
+                        .filter(text -> !text.isEmpty())
+                        .map(Ipv4::parse),
+                subnetsOf(status.at("self")),
+                peers,
+                carriers);
     }
 
     private static List<Prefix> subnetsOf(Tree host) {

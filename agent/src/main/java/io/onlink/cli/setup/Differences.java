@@ -25,7 +25,9 @@ final class Differences {
     /** Compares with the members if they answer, because a stored invitation may be out of date. Otherwise it compares with the invitation. */
     static void print(Config own, Invitation invitation, PrintStream out) {
         Map<String, List<String>> mesh = AgentClient.at(own.location()).settingsOfMembers();
-        lines(MeshWide.settings(own), mesh.isEmpty() ? settings(invitation) : mesh, !mesh.isEmpty())
+        Map<String, String> values = MeshWide.settings(own);
+        values.putIfAbsent(Setting.SHARED_RULES.key(), "false");
+        lines(values, mesh.isEmpty() ? settings(invitation) : mesh, !mesh.isEmpty())
                 .forEach(out::println);
     }
 

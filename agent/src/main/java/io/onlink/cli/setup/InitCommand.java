@@ -11,6 +11,9 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.OwnGrant;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.state.FactsFile;
@@ -44,7 +47,9 @@ public final class InitCommand {
         NewHost host = new NewHost(call, outcome, settings, preflight, questions);
         OwnAddresses own = OwnAddresses.read();
         boolean isNew = !settings.exist();
-        Config config = isNew ? create(settings, host, own) : keep(settings, host);
+        Config config = isNew
+                ? create(settings, host, own)
+                : call.has(Options.GRANTS) ? renewGrant(settings, host, outcome) : keep(settings, host);
         outcome.changedIf(isNew);
         host.start(config, false);
 
@@ -55,10 +60,32 @@ public final class InitCommand {
                         .or(own::outward)
                         .map(Ipv4::toString)
                         .orElse("THIS-HOST"))
-                + "invite | "
+                + (config.grant().isPresent() ? "invite NAME ADDRESS | " : "invite | ")
                 + call.overSsh("NEW-HOST") + "join"
                 + (call.has(Options.OPEN_FIREWALL) ? " --open-firewall" : ""));
         return call.written(0);
+    }
+
+    private Config renewGrant(HostSettings settings, NewHost host, Outcome outcome)
+            throws ConfigException, ExitException {
+        Config config = settings.existing();
+        host.offerFirewall(config, false);
+        if (outcome.changedIf(new OwnGrant(settings, out).renew(AuthorityDirectory.usual(call), config))
+                && AgentClient.at(config.location()).restart()) {
+            host.agentRestarts();
+        }
+        return settings.stored();
+    }
+
+    private void prepareGrants(HostSettings settings) throws ExitException {
+        AuthorityDirectory authority = AuthorityDirectory.usual(call);
+        if (settings.has(Setting.AUTHORITY) || settings.has(Setting.GRANT)) {
+            throw ExitException.config(
+                    "--grants creates the authority and the grant; leave out --authority and --grant");
+        } else if (authority.exists()) {
+            throw authority.leftOver();
+        }
+        settings.add(Setting.ENCRYPT, "require");
     }
 
     private Config keep(HostSettings settings, NewHost host) throws ConfigException, ExitException {
@@ -73,6 +100,9 @@ public final class InitCommand {
     }
 
     private Config create(HostSettings settings, NewHost host, OwnAddresses own) throws ConfigException, ExitException {
+        if (call.has(Options.GRANTS)) {
+            prepareGrants(settings);
+        }
         UsedNetworks used = UsedNetworks.of(Path.of("/"));
         if (!settings.has(Setting.OVERLAY_CIDR)) {
             settings.add(Setting.OVERLAY_CIDR, freePrefix(used).toString());
@@ -98,6 +128,12 @@ public final class InitCommand {
             config = settings.check();
         }
         host.check(config);
+        if (call.has(Options.GRANTS)) {
+            // The grant has this name, whatever the host is called later.
+            settings.add(Setting.NODE_NAME, config.nodeName());
+            new OwnGrant(settings, out).found(AuthorityDirectory.usual(call), config);
+            config = settings.check();
+        }
         write(settings, config);
         List<Prefix> overlay = config.overlay();
         List<Ipv4> underlay = own.all().stream()

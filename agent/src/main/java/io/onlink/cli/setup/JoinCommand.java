@@ -13,9 +13,11 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.call.Streams;
+import io.onlink.cli.grant.ThisHost;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.gossip.MembershipException;
+import io.onlink.core.mesh.grant.Grant;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
@@ -63,6 +65,7 @@ public final class JoinCommand {
         }
         if (!settings.exist()) {
             host.leaveOutImpossibleDns();
+            fitGrant(invitation, settings);
         }
         Config config = settings.exist() ? storedOrGiven(settings) : settings.check();
         JoinKeys keys = new JoinKeys(invitation, config);
@@ -70,7 +73,7 @@ public final class JoinCommand {
         JoinKeys.Relation relation = relation(keys, settings);
         boolean needsPeer = true;
         if (!settings.exist()) {
-            config = create(keys, relation, settings, host);
+            config = create(keys, relation, settings, host, outcome);
             outcome.changed();
         } else if (relation != JoinKeys.Relation.NEW
                 || (invitation.content(Setting.KEY_FILE).isEmpty()
@@ -93,8 +96,34 @@ public final class JoinCommand {
         return call.written(0);
     }
 
+    /** An agent does not start at an address that its grant lacks. A host with several addresses takes the granted one. */
+    private static void fitGrant(Invitation invitation, HostSettings settings) throws ConfigException, ExitException {
+        if (invitation.isRenewal()) {
+            throw ExitException.config(
+                    "the invitation only renews the grant of a member; invite this host without --renew");
+        }
+        Grant grant = invitation.verified().orElse(null);
+        if (grant == null || settings.has(Setting.NODE_IP)) {
+            return;
+        }
+        Ipv4 detected = ThisHost.read(settings.check()).nodeIp();
+        if (!grant.nodeIps().contains(detected)) {
+            settings.add(
+                    Setting.NODE_IP,
+                    OwnAddresses.every().stream()
+                            .filter(grant.nodeIps()::contains)
+                            .findFirst()
+                            .orElseThrow(() -> ExitException.config("the grant is for " + grant.nodeIps()
+                                    + ", but this host has the address " + detected
+                                    + ". If it is behind NAT, invite it again with a further --node-ip " + detected
+                                    + "\nNo settings were written."))
+                            .toString());
+        }
+    }
+
     /** Checks a host without settings, and writes them. */
-    private Config create(JoinKeys keys, JoinKeys.Relation relation, HostSettings settings, NewHost host)
+    private Config create(
+            JoinKeys keys, JoinKeys.Relation relation, HostSettings settings, NewHost host, Outcome outcome)
             throws ConfigException, ExitException {
         Invitation invitation = keys.invitation();
         checkSeeds(keys.config());
@@ -106,12 +135,15 @@ public final class JoinCommand {
         host.nameNetwork();
         Config config = settings.check();
         if (publicIp.isPresent()) {
-            if (invitation.grant().isPresent()
-                    && !invitation
-                            .values(Setting.PUBLIC_IP)
-                            .contains(publicIp.get().toString())) {
-                throw ExitException.config("the grant lacks this host's public address; invite again with --public-ip "
-                        + publicIp.get() + "\nNo settings were written.");
+            if (invitation
+                    .verified()
+                    .filter(grant -> !grant.nodeIps().contains(publicIp.get()))
+                    .isPresent()) {
+                outcome.put("public_ip", publicIp.get());
+                throw ExitException.config(
+                        "the grant lacks this host's public address; invite again with: onlink invite "
+                                + config.nodeName() + " " + publicIp.get() + " --node-ip "
+                                + ThisHost.read(config).nodeIp() + "\nNo settings were written.");
             }
             keys.writePublicIp(publicIp.get());
         }
@@ -231,8 +263,8 @@ public final class JoinCommand {
                 out.println("Paste the invitation, which 'onlink invite' prints on a host of the mesh:");
             }
             Invitation invitation = Invitation.read(call.streams().in());
-            // Refuses seeds that cannot be read.
-            var unused = invitation.seeds();
+            // Refuses seeds and grants that cannot be read.
+            var unused = List.of(invitation.seeds(), invitation.verified(), invitation.isRenewal());
             return invitation.withoutPlaceholders();
         } catch (IOException e) {
             throw ExitException.config("cannot read the invitation: " + e.getMessage());

@@ -13,8 +13,6 @@ import io.onlink.cli.query.StoppedAgent;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
 import io.onlink.core.mesh.Placeholder;
-import io.onlink.core.mesh.grant.Authority;
-import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.NodeKeyFile;
 import io.onlink.core.state.StateDirectory;
@@ -68,16 +66,12 @@ record JoinKeys(Invitation invitation, Config config) {
     /** Whether the grant of the invitation fits a host behind shared NAT. True if there is no authority. */
     boolean grantHasPlaceholder() {
         Optional<Ipv4> placeholder = invitation.extras().nodeKey().map(pair -> Placeholder.of(pair.key()));
-        return invitation
-                .content(Setting.AUTHORITY)
-                .map(signers -> invitation
-                        .grant()
-                        .map(grant -> Authority.parse(signers)
-                                .verify(GrantToken.parse(grant))
-                                .grant())
+        return invitation.content(Setting.AUTHORITY).isEmpty()
+                || invitation.isRenewal()
+                || invitation
+                        .verified()
                         .flatMap(grant -> placeholder.filter(grant.nodeIps()::contains))
-                        .isPresent())
-                .orElse(true);
+                        .isPresent();
     }
 
     Keyring invited() throws ExitException {
@@ -108,7 +102,9 @@ record JoinKeys(Invitation invitation, Config config) {
 
     /** For a {@link Relation#FORMER} member. The key file goes last, so that an interrupted command can be repeated. */
     void replace(PrintStream out) throws ExitException {
-        renewIdentity();
+        if (!invitation.isRenewal()) {
+            renewIdentity();
+        }
         // These name hosts that the mesh may have dropped meanwhile.
         for (StateFile file : List.of(StateFile.NODES, StateFile.VIEW, StateFile.DEAD)) {
             HostFiles.delete(file.in(config.stateDir()));

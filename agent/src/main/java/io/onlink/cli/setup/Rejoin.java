@@ -11,6 +11,7 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.grant.OwnGrant;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
@@ -87,6 +88,15 @@ final class Rejoin {
         boolean former = relation == JoinKeys.Relation.FORMER;
         AgentClient agent = AgentClient.at(config.location());
         AgentClient.Contact contact = agent.contact();
+        boolean renewed = invitation.isRenewal()
+                && outcome.changedIf(new OwnGrant(settings, out)
+                        .install(
+                                config,
+                                invitation.grant().orElseThrow(),
+                                invitation
+                                        .content(Setting.AUTHORITY)
+                                        .orElseThrow(() -> ExitException.config(
+                                                "the invitation lacks its authority; get a new one"))));
         if (!former && keys.isOutdated()) {
             out.println("note: the invitation has a key that the mesh has retired; if this host is out, get a new one");
         } else if (former || (contact != AgentClient.Contact.CONNECTED && !isOwnInvitation())) {
@@ -99,10 +109,10 @@ final class Rejoin {
                 throw e;
             }
         }
-        if (!changed) {
+        if (!changed && !renewed) {
             out.println("this host already has settings for this mesh; " + settings.file() + " was not changed");
         }
-        return changed && agent.restart();
+        return (changed || renewed) && agent.restart();
     }
 
     /** The host may be healthy if its agent cannot be asked. Its settings then change only if they are certainly wrong. */

@@ -186,7 +186,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 Risk.Kind.GRANTS,
                 !unsigned.isEmpty(),
                 "the authority has not granted the claims of " + Problem.some(unsigned)
-                        + "; first run there: onlink set grant=FILE");
+                        + "; first give them grants; see \"Grants\" in docs/security.md");
         boolean narrower = !covers(after.overlay(), before.overlay())
                 || Stream.of(Family.values())
                         .anyMatch(family -> after.minPrefixLength().of(family)

@@ -29,8 +29,15 @@ public record Rollout(Invocation call, Config config) {
     public List<Setting> meshWide(Stream<Setting> given) {
         boolean ownAddress =
                 config.http().flatMap(Listen::address).filter(Ipv4::isUnicast).isPresent();
-        return given.filter(setting -> (setting.is(Scope.COMPARED) || setting.is(Scope.UNREPORTED))
-                        && !(setting == Setting.HTTP && ownAddress))
+        List<Setting> rules = config.sharedRules();
+        // A host that has missed one change of the rules gets all of them.
+        return given.flatMap(setting -> rules.contains(setting) && config.isSet(setting)
+                        ? rules.stream().filter(config::isSet)
+                        : Stream.of(setting))
+                .distinct()
+                .filter(setting ->
+                        (rules.contains(setting) || setting.is(Scope.COMPARED) || setting.is(Scope.UNREPORTED))
+                                && !(setting == Setting.HTTP && ownAddress))
                 .toList();
     }
 
@@ -42,7 +49,7 @@ public record Rollout(Invocation call, Config config) {
         List<NodeName> unknown = new ArrayList<>();
         for (Answers.OtherHost host : hosts) {
             boolean differs = settings.stream()
-                    .anyMatch(setting -> setting.is(Scope.UNREPORTED)
+                    .anyMatch(setting -> !own.containsKey(setting.key())
                             || !host.settings()
                                     .getOrDefault(setting.key(), List.of())
                                     .contains(own.getOrDefault(setting.key(), "")));

@@ -255,8 +255,10 @@ public final class SetCommand {
         SettingsAdvice.containers(network, after).ifPresent(out::println);
         Runtimes.rangeProblem(after).ifPresent(problem -> out.println("note: " + problem));
         AgentClient.at(after.location()).problems().stream()
-                .filter(problem -> !problem.isNote()
-                        && (problem.code() == Code.HTTP_PORT || problem.code().isLocal()))
+                .filter(problem -> problem.code() == Code.GRANT
+                        || (!problem.isNote()
+                                && (problem.code() == Code.HTTP_PORT
+                                        || problem.code().isLocal())))
                 .forEach(problem -> out.println("warning: " + problem));
     }
 

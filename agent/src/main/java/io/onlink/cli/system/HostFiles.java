@@ -54,7 +54,7 @@ public final class HostFiles {
     }
 
     /** Readable by all, whatever the umask is. */
-    static void makeDirectory(@Nullable Path directory) throws IOException {
+    public static void makeDirectory(@Nullable Path directory) throws IOException {
         if (directory != null && !Files.isDirectory(directory)) {
             makeDirectory(directory.getParent());
             AtomicFiles.makeDirectory(directory);
@@ -67,7 +67,7 @@ public final class HostFiles {
     }
 
     /** Writes a file that all users can read, unless it has this text. Returns whether it did. */
-    static boolean update(Path file, String text) throws ExitException {
+    public static boolean update(Path file, String text) throws ExitException {
         boolean differs = !has(file, text);
         if (differs) {
             writePublic(file, text);

@@ -56,6 +56,7 @@ public enum Code {
     HTTP_PORT(Doctor.PASSES, "http", "health, metrics or the control socket cannot be served"),
     STATE_DIR(Doctor.PASSES, "", "the state directory cannot be written"),
     SETTINGS_EDITED(Doctor.PASSES, "", "the settings file was edited after the agent's start"),
+    GRANT(Doctor.PASSES, "", "this host's grant lacks a LAN or an IPv6 subnet"),
     NAMES(Doctor.PASSES, "", "`/etc/hosts` does not have the present names of the hosts"),
     DNS(
             Doctor.FAILS,

@@ -14,7 +14,6 @@ import io.onlink.observe.history.ProblemLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,26 +107,16 @@ public final class PublicAddress implements Subsystem {
                     .advise(
                             "if that address is this host's alone (1:1 NAT), open the port, UDP and TCP; otherwise run 'onlink reset', and join again");
         }
-        String join = " | ssh root@" + address + " onlink join'";
+        String advice = grant.isEmpty()
+                ? "run " + Problem.invite(address) + " on a member"
+                : GrantReport.renewal(config, nodeIp, Optional.of(address));
         return isGranted(address)
                 ? Code.PUBLIC_IP
                         .error(text + ", but its public-ip is " + advertised.orElse(nodeIp))
-                        .advise("to change it to auto, run 'onlink invite" + forGrant(address) + join + " on a member")
+                        .advise("to change it to auto, " + advice)
                 : Code.PUBLIC_IP
                         .error(text + ", but its grant lacks that address")
-                        .advise("run 'onlink invite" + forGrant(address) + join + " on a member");
-    }
-
-    /** The flags with which an invitation renews this host's grant. */
-    private String forGrant(Ipv4 address) {
-        return grant.isEmpty()
-                ? ""
-                : " --authority DIR --node-name " + config.nodeName() + " --node-ip " + nodeIp + " --public-ip "
-                        + address
-                        + config.subnets().stream()
-                                .map(subnet -> " --subnet " + subnet)
-                                .collect(Collectors.joining())
-                        + config.lans().stream().map(lan -> " --lan " + lan).collect(Collectors.joining());
+                        .advise(advice);
     }
 
     @Override

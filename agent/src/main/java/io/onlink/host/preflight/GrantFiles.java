@@ -10,6 +10,7 @@ import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.feature.address.GrantReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,9 +88,14 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
             problem = granted.excess(config.nodeName(), config.publicIp().get(), List.of());
         }
         if (!problem.isEmpty()) {
-            throw ExitException.config(
-                    "grant: " + config.grant().map(Path::toString).orElse("none") + ": " + problem
-                            + "; create a grant for this node's name, node IP and subnets (onlink authority)");
+            throw ExitException.config("grant: "
+                    + config.grant().map(Path::toString).orElse("none") + ": " + problem + "; "
+                    + (granted == null
+                                    || granted.nodeKey().isEmpty()
+                                    || !granted.node().equals(config.nodeName())
+                            ? "create a grant for this node's name, node IP and subnets (onlink authority)"
+                            : GrantReport.renewal(
+                                    config, nodeIp.orElse(granted.nodeIps().get(0)), config.publicIp())));
         }
     }
 

@@ -115,6 +115,7 @@ class ConfigReaderTest {
                         "encrypt: off  # default",
                         "access: off  # default",
                         "allow: none  # default",
+                        "shared-rules: false  # default",
                         "direct: off  # default",
                         "udp: auto  # default",
                         "wireguard: never  # default",

@@ -124,4 +124,13 @@ class InvitationTest {
         Invitation real = new Invitation(List.of("seed=198.19.0.1", "seed=198.19.0.7"), Map.of(), extras);
         assertThat(real.withoutPlaceholders()).isEqualTo(real);
     }
+
+    @Test
+    void rulesGoWhereEarlierReleasesRefuseThem() throws Exception {
+        Invitation invitation =
+                new Invitation(List.of("access=enforce", "allow=web-*:all@db-*", "shared-rules=true"), Map.of());
+        assertThat(invitation.text())
+                .startsWith("onlink-secret-invitation-1,access=enforce,allow=d2ViLSo6YWxsQGRiLSo=,shared-rules=true,");
+        assertThat(read(invitation.text(), StandardCharsets.UTF_8)).isEqualTo(invitation);
+    }
 }

@@ -55,7 +55,7 @@ class PublicAddressTest {
                         "auto",
                         Optional.of(new Grant("b", List.of(OWN, OLD), List.of(Prefix.parse("10.42.1.0/24")))),
                         true))
-                .contains("--node-name b --node-ip 172.31.1.2 --public-ip 203.0.113.77 --subnet 10.42.1.0/24 | ssh");
+                .contains("invite b 203.0.113.77 --renew --node-ip 172.31.1.2 --subnet 10.42.1.0/24 | ssh");
         assertThat(moves).isEmpty();
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Verifies grants with the authority's public keys. There are several while a key is being replaced; each of them is
  * sufficient.
  *
- * <p>Caches results, because a signature takes long to verify. Not thread-safe.
+ * <p>Caches results, because a signature takes long to verify. Any thread.
  */
 public final class Authority {
     /** The largest number of keys in an authority file. */
@@ -80,7 +80,7 @@ public final class Authority {
     }
 
     /** Verifies the token and parses its grant. */
-    public Verdict verify(GrantToken token) {
+    public synchronized Verdict verify(GrantToken token) {
         return verdicts.computeIfAbsent(token, this::check);
     }
 

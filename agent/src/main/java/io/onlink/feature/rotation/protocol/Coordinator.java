@@ -177,6 +177,23 @@ public final class Coordinator {
         });
     }
 
+    /** Tells all members of a removal that the authority has made from its own list. Afterwards, {@link #remove} knows the name. */
+    public void revoke(Removal removal, Transcript out) {
+        if (removal.node().name().equals(parts.self.name())) {
+            var unused = target(parts.self.name(), out);
+            return;
+        }
+        Signed order = removals(List.of(removal));
+        parts.orders.send(
+                Stream.concat(Stream.of(parts.self.host()), reachable(parts.hosts.all()).stream())
+                        .toList(),
+                host -> order,
+                Planning.PATIENCE,
+                receipts -> Planning.refusal(receipts, parts.self.host())
+                        .ifPresentOrElse(
+                                why -> out.fail("nothing was removed; this host refuses, because " + why), out::end));
+    }
+
     private static void report(NodeName name, List<Host> others, Map<NodeName, Receipt> receipts, Transcript out) {
         NavigableMap<NodeName, String> missed = new TreeMap<>();
         others.forEach(host -> host.obstacle()

@@ -1,0 +1,180 @@
+package io.onlink.cli.grant;
+
+import io.onlink.base.config.InputText;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Option;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.SettingsLock;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.grant.AuthorityKey;
+import io.onlink.core.mesh.grant.Grant;
+import io.onlink.core.mesh.grant.GrantToken;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The directory of an authority: its key pair, and the list of what it has granted. Grants never expire, so only that list knows which
+ * names and subnets are taken by hosts that are off or have not joined yet. A copy of the directory lets any member invite.
+ */
+public record AuthorityDirectory(Path path) {
+    public static final String PRIVATE_KEY = "authority.key";
+    public static final String PUBLIC_KEY = "authority.pub";
+
+    private static final String LIST = "grants";
+    private static final String FORMAT = "# onlink grants 1";
+    private static final int MAX_KEY_BYTES = 8192;
+    private static final int MAX_LIST_BYTES = 16 << 20;
+
+    /** The directory beside the settings file. */
+    public static AuthorityDirectory usual(Invocation call) throws ExitException {
+        return new AuthorityDirectory(new HostSettings(call).file().resolveSibling("authority"));
+    }
+
+    /** The directory that the option names, or else the usual one if this host trusts its key. A directory of an earlier mesh does not count. */
+    public static Optional<AuthorityDirectory> find(Invocation call, Option option) throws ExitException {
+        String given = call.value(option, "");
+        if (!given.isEmpty()) {
+            return Optional.of(new AuthorityDirectory(Path.of(given)));
+        }
+        AuthorityDirectory usual = usual(call);
+        Path trusted = usual.path.resolveSibling(PUBLIC_KEY);
+        return usual.exists()
+                        && Files.exists(trusted)
+                        && HostFiles.read(trusted).contains(usual.publicKey().strip())
+                ? Optional.of(usual)
+                : Optional.empty();
+    }
+
+    /** The refusal to use this directory for another mesh, where all its grants would be valid again. */
+    public ExitException leftOver() {
+        return ExitException.config(
+                path + " belongs to an earlier mesh; move it away, or delete it if that mesh is gone");
+    }
+
+    public boolean exists() {
+        return Files.exists(path.resolve(PRIVATE_KEY));
+    }
+
+    /** Creates the key pair. Only the caller's user can enter the directory. */
+    public Authority create() throws IOException {
+        Files.createDirectories(path, mode("rwx------"));
+        for (String file : List.of(PRIVATE_KEY, PUBLIC_KEY)) {
+            // A new file next to an old one would not match it.
+            if (Files.exists(path.resolve(file), LinkOption.NOFOLLOW_LINKS)) {
+                throw new FileAlreadyExistsException(path.resolve(file).toString());
+            }
+        }
+        AuthorityKey.Files files = AuthorityKey.generate();
+        create(path.resolve(PRIVATE_KEY), "rw-------", files.privatePem());
+        create(path.resolve(PUBLIC_KEY), "rw-r--r--", files.publicPem());
+        return Authority.parse(files.publicPem());
+    }
+
+    private static void create(Path file, String permissions, String text) throws IOException {
+        Set<StandardOpenOption> options = EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (var channel = Files.newByteChannel(file, options, mode(permissions))) {
+            channel.write(StandardCharsets.US_ASCII.encode(text));
+        }
+        Files.setPosixFilePermissions(
+                file, PosixFilePermissions.fromString(permissions)); // the umask may have removed some
+    }
+
+    private static FileAttribute<Set<PosixFilePermission>> mode(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    }
+
+    /** Throws {@link IllegalArgumentException} with a message for people if the key cannot be used. */
+    public AuthorityKey key() throws IOException {
+        Path file = path.resolve(PRIVATE_KEY);
+        if (!PosixFilePermissions.fromString("rwx------")
+                .containsAll(Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS))) {
+            throw new IllegalArgumentException(file + " is accessible to other users: chmod 600 " + file
+                    + ", or create a new authority if it was read");
+        }
+        try {
+            return AuthorityKey.parse(InputText.read(file, MAX_KEY_BYTES));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + " " + e.getMessage(), e);
+        }
+    }
+
+    public String publicKey() throws ExitException {
+        return HostFiles.read(path.resolve(PUBLIC_KEY));
+    }
+
+    /** The content of a grant file. It fails unless {@code signers}, the public keys that the mesh trusts, accept the grant. */
+    public String sign(Grant grant, Optional<String> signers) throws ExitException {
+        try {
+            GrantToken token = key().sign(grant);
+            if (signers.isPresent()
+                    && Authority.parse(signers.get()).verify(token).grant() == null) {
+                throw ExitException.config(path + " is not the authority of this mesh");
+            }
+            return token.base64() + "\n";
+        } catch (IOException e) {
+            throw ExitException.config(path + ": " + IoErrors.text(e));
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Hold it from {@link #list} to {@link #add} or {@link #free}, so that two commands do not give out one subnet. */
+    public SettingsLock lock(PrintStream err) throws ExitException {
+        return SettingsLock.take(path.resolve(LIST), SettingsLock.PATIENCE, err);
+    }
+
+    /** The oldest entry first. A name can have several, because its earlier grants stay valid. */
+    public List<Holder> list() throws ExitException {
+        Path file = path.resolve(LIST);
+        try {
+            List<String> lines = (Files.exists(file) ? InputText.read(file, MAX_LIST_BYTES) : FORMAT)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+            if (lines.indexOf(FORMAT) != 0) {
+                throw new IllegalArgumentException("it does not begin with '" + FORMAT + "'");
+            }
+            return lines.stream().skip(1).map(Holder::parse).toList();
+        } catch (IOException | IllegalArgumentException e) {
+            throw ExitException.config(
+                    "cannot read " + file + ": " + e.getMessage() + "; correct it, or restore it from a backup");
+        }
+    }
+
+    /** Makes this entry the latest of its name. */
+    public void add(Holder entry) throws ExitException {
+        List<Holder> all = list();
+        if (!Granting.latest(all, entry.name()).equals(Optional.of(entry))) {
+            write(Stream.concat(all.stream().filter(one -> !one.equals(entry)), Stream.of(entry)));
+        }
+    }
+
+    /** Call it only after all keys of the name were revoked. */
+    public void free(String name) throws ExitException {
+        write(list().stream().filter(one -> !one.name().equals(name)));
+    }
+
+    private void write(Stream<Holder> entries) throws ExitException {
+        HostFiles.writeSecret(
+                path.resolve(LIST),
+                entries.map(entry -> entry + "\n").collect(Collectors.joining("", FORMAT + "\n", "")));
+    }
+}

@@ -1,0 +1,142 @@
+package io.onlink.cli.grant;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.http.Json;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKey;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.LiveStatus;
+import io.onlink.cli.query.DoctorChecks;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Placeholder;
+import io.onlink.core.mesh.grant.Grant;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.NodeKeyFile;
+import io.onlink.core.state.NodeStateFile;
+import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.state.StateDirectory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a grant has to cover for this host. It also works without an agent, because an agent does not start if its grant does not fit.
+ *
+ * @param publicIp the address of a 1:1 NAT
+ * @param key empty before the first start
+ */
+public record ThisHost(
+        Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp, Optional<NodeKey> key, List<Prefix> subnets) {
+    public static ThisHost read(Config config) throws ExitException {
+        Optional<Ipv4> known = config.nodeIp()
+                .or(() -> AgentClient.at(config.location()).liveStatus().nodeIp());
+        Ipv4 nodeIp = (known.isPresent() ? known : DoctorChecks.nodeIp(config))
+                .orElseThrow(() -> ExitException.config("this host has no route to other hosts; give --node-ip"));
+        try {
+            return new ThisHost(
+                    config,
+                    nodeIp,
+                    config.publicIp()
+                            .or(() -> new FactsFile(StateDirectory.of(config.stateDir()))
+                                    .publicIp(nodeIp)
+                                    .filter(any -> config.autoPublicIp())),
+                    NodeKeyFile.read(config.stateDir(), config.nodeName()).map(NodeKeyPair::key),
+                    config.autoSubnet().isPresent()
+                            ? new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets()
+                            : config.subnets());
+        } catch (IOException e) {
+            throw ExitException.config("cannot read the node key in " + config.stateDir() + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** The command {@code onlink address}. */
+    public static int print(Invocation call) throws ConfigException, ExitException {
+        ThisHost host = read(settings(call));
+        call.out()
+                .println(
+                        call.wantsJson()
+                                ? Json.text(Json.object(
+                                        "name",
+                                        host.config.nodeName(),
+                                        "node_ip",
+                                        host.nodeIp,
+                                        "public_ip",
+                                        host.publicIp.map(Ipv4::toString).orElse(""),
+                                        "node_key",
+                                        host.key.map(NodeKey::toString).orElse("")))
+                                : host.nodeIp);
+        return call.written(0);
+    }
+
+    /** A new host may still be called localhost, because its invitation names it. */
+    private static Config settings(Invocation call) throws ConfigException {
+        try {
+            return new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
+        } catch (ConfigException e) {
+            return new ConfigReader()
+                    .readWithAnySubnet(
+                            Stream.concat(call.flags().stream(), Stream.of("--node-name=unnamed"))
+                                    .toList(),
+                            call.environment());
+        }
+    }
+
+    Holder holder() {
+        return new Holder(
+                config.nodeName(),
+                key,
+                Stream.concat(Stream.of(nodeIp), publicIp.stream()).toList(),
+                subnets);
+    }
+
+    /** What the grant lacks for this host; empty if it fits. */
+    String excess(Grant grant) {
+        String excess = grant.excess(
+                config.nodeName(),
+                nodeIp,
+                Stream.concat(subnets.stream(), config.lans().stream()).toList(),
+                key);
+        return excess.isEmpty() && config.sharedNat()
+                ? grant.excess(config.nodeName(), Placeholder.of(key.orElseThrow()), List.of())
+                : excess;
+    }
+
+    /** The rules for further grants, with the members that the running agent reports. */
+    Granting granting(LiveStatus status, List<Holder> listed) {
+        Map<NodeName, Advertisement> claims = new HashMap<>();
+        PeerCacheFile.read(config.stateDir()).forEach(claim -> claims.put(claim.name(), claim));
+        List<Holder> live = new ArrayList<>(List.of(holder()));
+        for (LiveStatus.Host peer : status.peers()) {
+            Optional<Advertisement> claim = Optional.ofNullable(claims.get(peer.name()));
+            // Many homes use the same private address, so a host behind shared NAT has only its placeholder.
+            boolean shared = peer.behindNat()
+                    || claim.filter(Advertisement::isBehindSharedNat).isPresent();
+            live.add(new Holder(
+                    peer.name().text(),
+                    claim.flatMap(Advertisement::key),
+                    Stream.concat(
+                                    Stream.of(peer.nodeIp()).filter(any -> !shared),
+                                    claim.map(Advertisement::publicIp).stream())
+                            .toList(),
+                    peer.subnets()));
+        }
+        List<Holder> absent = ListFile.reserved(StateDirectory.of(config.stateDir())).last().stream()
+                .map(one ->
+                        new Holder(one.owner().text(), Optional.empty(), List.of(one.nodeIp()), List.of(one.subnet())))
+                .toList();
+        return new Granting(config, live, absent, listed);
+    }
+}

@@ -1,0 +1,155 @@
+package io.onlink.cli.grant;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.FreshHost;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKey;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.mesh.Placeholder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GrantingTest {
+    private static final NodeKey DB = key(1);
+    private static final NodeKey OLD = key(2);
+    private static final NodeKey NEW = key(3);
+
+    private final List<Holder> live = holders(
+            "a - 192.0.2.1 10.50.97.0/24",
+            "db " + DB + " 192.0.2.2 10.50.98.0/24",
+            "old " + OLD + " 192.0.2.3 10.50.99.0/24");
+    private final List<Holder> absent = holders("off - 192.0.2.4 10.50.100.0/24");
+    private final List<Holder> listed = holders(
+            "db " + DB + " 192.0.2.2 10.50.98.0/24",
+            "invited " + key(4) + " 192.0.2.5 10.50.101.0/24",
+            "web-* - - 10.50.0.0/23");
+
+    private static NodeKey key(int seed) {
+        return NodeKeyPair.generate(new SplittableRandom(seed)).key();
+    }
+
+    private static List<Holder> holders(String... lines) {
+        return new ArrayList<>(Stream.of(lines).map(Holder::parse).toList());
+    }
+
+    private Granting rules() throws ConfigException {
+        return new Granting(
+                FreshHost.reader()
+                        .read(
+                                List.of(
+                                        "--config=/dev/null",
+                                        "--node-name=a",
+                                        "--subnet=auto",
+                                        "--overlay-cidr=10.50.0.0/16,fd42::/48",
+                                        "--overlay-unreachable"),
+                                Map.of()),
+                live,
+                absent,
+                listed);
+    }
+
+    /** The kind of request, its name, address and prefix, and the result. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            new      | x       | 192.0.2.9  |                 | [10.50.102.0/24, fd42:0:0:6600::/64]
+            new      | invited | 192.0.2.5  |                 | [10.50.101.0/24, fd42:0:0:6500::/64]
+            new      | db      | 192.0.2.2  |                 | db is a member
+            new      | invited | 192.0.2.9  |                 | the name invited is taken
+            new      | off     | 192.0.2.9  |                 | the name off is taken
+            new      | x       | 192.0.2.2  |                 | the member db has the address
+            new      | x       | 10.50.7.7  |                 | an address within the mesh
+            new      | x       | 198.19.0.1 |                 | an address within the mesh
+            new      | x       | 192.0.2.9  | 10.50.99.128/25 | taken by old
+            new      | x       | 192.0.2.9  | 10.50.100.0/24  | taken by off
+            new      | x       | 192.0.2.9  | 10.50.101.0/24  | taken by invited
+            new      | web-1   | 192.0.2.9  | 10.50.1.0/24    | taken by web-*
+            new      | x       | 192.0.2.9  | 10.60.1.0/24    | not within overlay-cidr
+            renew    | db      | 192.0.2.9  |                 | [10.50.98.0/24, fd42:0:0:6200::/64]
+            renew    | db      | 192.0.2.3  |                 | the member old has the address
+            renew    | db      | 192.0.2.2  | 10.50.97.0/24   | taken by a
+            renew    | old     | 192.0.2.3  |                 | add --node-key
+            lan      | db      | 192.0.2.2  | 192.168.1.0/24  | [10.50.98.0/24, 192.168.1.0/24, fd42
+            lan      | db      | 192.0.2.2  | 10.0.0.0/8      | overlaps overlay-cidr
+            with-key | old     | 192.0.2.3  |                 | [10.50.99.0/24, fd42:0:0:6300::/64]
+            with-key | db      | 192.0.2.9  |                 | db has another node key
+            with-key | web-9   | 192.0.2.9  |                 | web-9 is no member
+            with-key | web-9   | 192.0.2.9  | 10.50.7.0/24    | web-9 is no member
+            renew    | db      | 192.0.2.4  |                 | belongs to off
+            token    | web-*   | 192.0.2.9  |                 | [10.50.0.0/23, fd42::/55]
+            token    | job-*   | 192.0.2.9  |                 | [10.50.32.0/19, fd42:0:0:2000::/51]
+            token    | web-*   | 192.0.2.3  |                 | the member old has the address
+            token    | web-*   | 192.0.2.4  |                 | belongs to off
+            token    | web-*   | 192.0.2.5  |                 | belongs to invited
+            token    | web-*   | 10.50.98.2 |                 | an address within the mesh
+            token    | d*      | 192.0.2.9  | 10.50.98.0/24   | taken by db
+            """)
+    void grantTakesNothingFromAnotherName(String kind, String name, String address, String prefix, String expected)
+            throws ConfigException {
+        List<Prefix> given = Stream.ofNullable(prefix).map(Prefix::parse).toList();
+        Granting.Wish wish = new Granting.Wish(
+                name,
+                List.of(Ipv4.parse(address)),
+                kind.equals("lan") ? List.of() : given,
+                kind.equals("lan") ? given : List.of());
+        String result;
+        try {
+            Holder granted = switch (kind) {
+                case "new" -> rules().newHost(wish, NEW);
+                case "with-key" -> rules().renew(wish, Optional.of(OLD));
+                case "token" -> rules().groupHost(rules().pool(name, given), Ipv4.parse(address), NEW);
+                default -> rules().renew(wish, Optional.empty());
+            };
+            assertThat(granted.addresses()).isEqualTo(wish.addresses());
+            result = granted.prefixes().toString();
+        } catch (IllegalArgumentException e) {
+            result = e.getMessage();
+        }
+        assertThat(result).contains(expected);
+    }
+
+    @Test
+    void thousandHostsInARowShareOnePool(@TempDir Path directory) throws Exception {
+        AuthorityDirectory authority = new AuthorityDirectory(directory);
+        Granting rules = rules();
+        Set<String> names = new HashSet<>();
+        for (int i = 0; i < 1000; i++) {
+            Holder pool = rules.pool("web-*", List.of());
+            String name = rules.groupHost(pool, new Ipv4(0xac100001 + i), key(100 + i))
+                    .name();
+            authority.add(pool);
+            names.add(name);
+            live.set(2, Holder.parse(name + " - - 10.50." + i % 2 + ".0/24"));
+        }
+        assertThat(names).hasSize(1000).allMatch(name -> name.startsWith("web-"));
+        assertThat(directory.resolve("grants")).hasContent("# onlink grants 1\nweb-* - - 10.50.0.0/23,fd42::/55\n");
+
+        live.add(Holder.parse("web-x - - 10.50.0.0/24"));
+        assertThatThrownBy(() -> rules.groupHost(rules.pool("web-*", List.of()), Ipv4.parse("192.0.2.9"), NEW))
+                .hasMessageContaining("is full");
+    }
+
+    @Test
+    void placeholderOfAnotherHostIsNeverGranted() throws ConfigException {
+        Granting.Wish home = new Granting.Wish("db", List.of(Ipv4.parse("192.168.1.10")), List.of(), List.of());
+        assertThat(rules().renew(home, Optional.empty()).addresses()).contains(Placeholder.of(DB));
+
+        live.add(Holder.parse("home - " + Placeholder.of(DB) + " -"));
+        assertThat(rules().renew(home, Optional.empty()).addresses()).isEqualTo(home.addresses());
+        assertThat(rules().newKey(new SplittableRandom(1)).key()).isNotEqualTo(DB);
+    }
+}
