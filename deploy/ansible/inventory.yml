@@ -10,5 +10,6 @@ onlink:
   vars:
     ansible_user: root
     onlink_package: ../../dist/onlink_0.6.0_amd64.deb
+    onlink_inventory_names: true
     onlink_settings:
       encrypt: require

@@ -7,6 +7,13 @@ onlink_package_checksum: ""
 onlink_settings: {}
 onlink_host_settings: {}
 
+# Whether an authority limits each host to its name, addresses and subnets, and which host has its key.
+onlink_grants: false
+onlink_authority: "{{ groups[onlink_group] | first }}"
+
+# Whether new hosts take their names from the inventory. With grants they always do.
+onlink_inventory_names: false
+
 # Whether to let ufw or firewalld accept the mesh's traffic.
 onlink_open_firewall: true
 

@@ -29,7 +29,7 @@
     onlink_mesh:
       new: "{{ onlink_is_new_mesh }}"
       unseen: "{{ onlink_unseen }}"
-      inviters: "{{ onlink_inviters[:1] }}"
+      inviters: "{{ [onlink_authority] if onlink_grants | bool else onlink_inviters[:1] }}"
   run_once: true
 
 - name: Refuse to start a second mesh
@@ -44,6 +44,18 @@
     msg: No member of this run has a running agent that could invite. On a member, run 'systemctl start onlink' and 'onlink status'.
   when: onlink_mesh.inviters | length == 0 and not onlink_host.retired
 
+- name: Refuse to go on without the authority # noqa: run-once[task]
+  ansible.builtin.fail:
+    msg: >-
+      The authority's host {{ onlink_authority }} must be a member that stays. Set onlink_authority to the host that has
+      /etc/onlink/authority. To move the authority, copy that directory to another member first.
+  vars:
+    onlink_signer: "{{ hostvars[onlink_authority].onlink_host | default({'member': not onlink_mesh.new, 'retired': false}) }}"
+  when: >-
+    onlink_grants | bool and onlink_seen | rejectattr('retired') | list | length > 0
+    and (onlink_signer.retired or not (onlink_signer.member or onlink_mesh.new))
+  run_once: true
+
 - name: Show the hosts that would join
   ansible.builtin.debug:
     msg: This host would join {{ 'a new mesh' if onlink_mesh.new else 'the mesh of ' ~ onlink_mesh.inviters[0] }}.
@@ -52,7 +64,7 @@
 
 - name: Start the mesh
   ansible.builtin.command:
-    argv: "{{ ['onlink', 'init'] + onlink_setup_flags + onlink_flags }}"
+    argv: "{{ ['onlink', 'init'] + onlink_setup_flags + onlink_new_flags + (['--grants'] if onlink_grants | bool else []) }}"
   changed_when: true
   any_errors_fatal: true
   when: onlink_mesh.new and inventory_hostname in onlink_mesh.inviters and not ansible_check_mode

@@ -1,22 +1,12 @@
-# An invitation contains the mesh key. So both commands hide their results, and the last task shows only their errors.
-- name: Get an invitation # noqa: run-once[task]
-  ansible.builtin.command: onlink invite
-  delegate_to: "{{ onlink_mesh.inviters[0] }}"
-  run_once: true
-  register: onlink_invitation
-  changed_when: false
-  failed_when: false
-  no_log: true
+- name: Invite the host
+  ansible.builtin.import_tasks: invite.yml
 
-- name: Join the mesh
-  ansible.builtin.command:
-    argv: "{{ ['onlink', 'join'] + onlink_setup_flags + ([] if onlink_host.member else onlink_flags) }}"
-    stdin: "{{ onlink_invitation.stdout }}"
-  register: onlink_join
-  changed_when: (onlink_join.stdout | default('{}', true) | from_json).changed | default(false)
-  failed_when: false
-  no_log: true
-  when: onlink_invitation.rc == 0
+# A new host behind 1:1 NAT learns its public address only from the members.
+- name: Try again with the public address
+  ansible.builtin.include_tasks: invite.yml
+  loop: "{{ [(onlink_join.stdout | default('{}', true) | from_json).public_ip | default('')] | select | list }}"
+  loop_control:
+    loop_var: onlink_seen_at
 
 # A member that is not connected yet has the status 69. The new settings may connect it, and the last check fails otherwise.
 - name: Say why the host has not joined

@@ -1,6 +1,7 @@
 onlink_file: /var/cache/onlink.{{ 'rpm' if onlink_package is search('[.]rpm($|[?#])') else 'deb' }}
 
-onlink_wanted: "{{ (onlink_settings or {}) | combine(onlink_host_settings or {}) | dict2items }}"
+onlink_values: "{{ ({'encrypt': 'require'} if onlink_grants | bool else {}) | combine(onlink_settings or {}, onlink_host_settings or {}) }}"
+onlink_wanted: "{{ onlink_values | dict2items }}"
 onlink_unwanted: "{{ onlink_wanted | selectattr('value', 'none') | map(attribute='key') | list }}"
 
 # One flag on each line. YAML reads an unquoted "off" as false.
@@ -15,6 +16,12 @@ onlink_flag_lines: |
   {% endif %}
   {% endfor %}
 onlink_flags: "{{ (onlink_flag_lines or '').split('\n') | select | list }}"
+
+onlink_new_name: "{{ onlink_values['node-name'] | default(inventory_hostname, true) }}"
+onlink_new_flags: >-
+  {{ onlink_flags | reject('match', '--node-name=') | list + ['--node-name=' ~ onlink_new_name]
+     if onlink_inventory_names | bool or onlink_grants | bool else onlink_flags }}
+onlink_invitation: "{{ onlink_own_invitation if onlink_grants | bool else onlink_common_invitation }}"
 
 onlink_setup_flags: "{{ ['--json'] + (['--open-firewall'] if onlink_open_firewall | bool else []) }}"
 onlink_set_flags: "{{ ['--json', '--brief'] + (['--dry-run'] if ansible_check_mode else []) }}"
