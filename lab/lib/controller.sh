@@ -11,7 +11,8 @@ run_with_controller() {
   run_on host "$@"
   [[ ${LAB_PHASE:-} != inside ]] || return 0
   add_netns controller
-  ip_on controller 'link set lo up' 'tuntap add tap0 mode tap' 'link set tap0 up' "address add $CONTROLLER/24 dev tap0"
+  ip_on controller 'link set lo up' 'tuntap add tap0 mode tap' 'link set tap0 up' "address add $CONTROLLER/24 dev tap0" \
+    'route add 203.0.113.0/24 via 198.51.100.1'
   start_on controller env -C "$LAB_RUN" socat TCP-LISTEN:2222,fork "EXEC:$LAB/lib/controller-play,nofork"
   LAB_ARGUMENTS=vec0:transport=tap,ifname=tap0 must "all claims on the hosts are true" on controller "$LAB/run" --systemd "$SCRIPT" "$@"
   exit

@@ -47,7 +47,7 @@ accept_token() {
 
 revoke_token() {
   local host
-  for host in c d; do enter "$host" "$(documented '/sed -i/')"; done
+  for host in c d; do enter "$host" "$(documented '/^## A stolen host/,$')"; done
 }
 
 # join_by_token HOST: does what the user data says.
