@@ -277,9 +277,11 @@ class LinuxKernelLinksTest {
             try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
                 assertThat(run("ip -6 address show dev mybr0")).contains("fe80::");
                 assertThat(kernel.foreignUse("mybr0", Set.of())).isEmpty();
+                // Docker leaves this address behind, so it is no sign of use.
+                run("ip -6 address add fe80::1/64 dev mybr0");
                 for (String[] use : new String[][] {
                     {"address", "2001:db8::1/64 dev mybr0", "address 2001:db8:0:0:0:0:0:1/64"},
-                    {"address", "fe80::1/64 dev mybr0", "address fe80:0:0:0:0:0:0:1/64"},
+                    {"address", "fe80::2/64 dev mybr0", "address fe80:0:0:0:0:0:0:2/64"},
                     {"route", "2001:db8:5::/48 via fe80::9 dev mybr0", "route 2001:db8:5:0:0:0:0:0/48 (protocol 3)"},
                     {
                         "route",
