@@ -32,7 +32,7 @@ class SourceMatrixTest {
             List.of(new OwnSources.Card("wlan0", Prefix.parse("192.168.75.0/24"))),
             List.of(Prefix.parse("10.42.0.0/16")),
             List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("fd42:1::/64")),
-            new ContainerBridges(List.of("br-+"), List.of("br-lan")));
+            new ContainerBridges(List.of("docker0"), List.of("br-ex")));
 
     private static final String NETWORK = """
             address add 192.0.2.1/24 dev eth0
@@ -48,7 +48,7 @@ class SourceMatrixTest {
             route add 10.42.3.0/24 via 192.0.2.3
             """;
 
-    /** The link on which a packet arrives, its source, its destination, and whether the host forwards it. */
+    /** The link on which a packet arrives, its source, its destination, and whether the host forwards it. The new bridge br-1a may only reply. */
     private static final String PACKETS = """
             eth0  10.42.1.9     10.43.2.2    drops
             eth0  fd42:1::9     fd42:2::2    drops
@@ -57,10 +57,13 @@ class SourceMatrixTest {
             wlan0 10.42.1.9     10.43.2.2    drops
             eth1  10.42.1.9     10.42.3.2    drops
             eth0  10.42.1.9     192.0.2.1    drops
-            br-lan 10.42.1.8    10.43.2.2    drops
-            br-1a 192.168.75.20 10.43.2.2    drops
-            br-1a 10.42.1.7     10.43.2.2    forwards
-            br-1a fd42:1::7     fd42:2::2    forwards
+            br-1a 10.42.1.8     10.43.2.2    drops
+            mesh0 10.43.2.2     10.42.1.8    forwards
+            br-ex 10.42.1.8     10.43.2.2    drops
+            br-1a 10.42.1.8     10.43.2.2    forwards
+            docker0 192.168.75.20 10.43.2.2    drops
+            docker0 10.42.1.7   10.43.2.2    forwards
+            docker0 fd42:1::7   fd42:2::2    forwards
             mybr0 10.42.1.9     10.43.2.2    forwards
             mybr0 fd42:1::9     fd42:2::2    forwards
             mybr0 10.42.1.9     10.42.3.2    forwards
@@ -86,19 +89,20 @@ class SourceMatrixTest {
                     Tun mybr0 = new Tun("mybr0");
                     Tun tap0 = new Tun("tap0");
                     Tun project = new Tun("br-1a");
-                    Tun lan = new Tun("br-lan");
+                    Tun lan = new Tun("br-ex");
+                    Tun docker = new Tun("docker0");
                     Tun mesh0 = new Tun("mesh0");
                     Tun link = new Tun("ol-link")) {
                 Map<String, Tun> links = Map.of(
                         "eth0", eth0, "eth1", eth1, "wlan0", wlan0, "mybr0", mybr0, "tap0", tap0, "mesh0", mesh0,
-                        "ol-link", link, "br-1a", project, "br-lan", lan);
+                        "ol-link", link, "br-1a", project, "br-ex", lan, "docker0", docker);
                 Namespace.feed("ip -batch -", NETWORK);
                 // The host forwards all ports of its node IP to a peer's workload.
                 Namespace.feed("nft -f -", """
                         table inet behind {
                           counter passed { }
                           chain ports { type nat hook prerouting priority -100; ip daddr 192.0.2.1 dnat ip to 10.43.2.2; }
-                          chain last { type filter hook forward priority 400; counter name passed drop; }
+                          chain last { type filter hook forward priority 400; counter name passed; iifname != "mesh0" drop; }
                         }
                         """);
                 if (oldKernel) {
@@ -112,7 +116,7 @@ class SourceMatrixTest {
                     boolean passed = run("nft reset counter inet behind passed").contains("packets 1 ");
                     assertThat(passed ? "forwards" : "drops").as(line).isEqualTo(words[3]);
                 }
-                assertThat(guard.counts(false).dropped()).containsEntry(DropReason.SPOOFED, 9L);
+                assertThat(guard.counts(false).dropped()).containsEntry(DropReason.SPOOFED, 10L);
                 assertThat(DropLog.read(TableNames.SOURCES))
                         .hasToString("[10.42.1.8, 10.42.1.9, 192.168.75.20, fd42:1::9]");
             }
@@ -120,7 +124,7 @@ class SourceMatrixTest {
     }
 
     private static byte[] udp(String from, String to) {
-        byte[] header = HexFormat.of().parseHex("0001000200080000");
+        byte[] header = HexFormat.of().parseHex("0001000100080000");
         return from.contains(":")
                 ? ByteBuffer.allocate(48)
                         .put(HexFormat.of().parseHex("6000000000081140"))

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which packets of workloads leave the host, with an agent and after a boot without one. TUN devices replace all links. */
 @Tag("netns")
 class WorkloadEdgeTest {
-    private static final List<Prefix> SUBNETS = List.of(Prefix.parse("10.42.1.0/24"));
+    private static final List<Prefix> SUBNETS = List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("fd42:0:0:1::/64"));
 
     @TempDir
     Path state;
@@ -101,20 +101,21 @@ class WorkloadEdgeTest {
                 List.of(Prefix.parse("192.168.0.0/16")),
                 List.of("mesh0", "ol-+", "eth0"),
                 "mybr0",
-                ContainerBridges.USUAL))) {
+                new ContainerBridges(List.of("br-1a"), List.of())))) {
             table.ensure();
         }
     }
 
-    private void store() throws Exception {
+    private void store(String... earlier) throws Exception {
         Config config = FreshHost.reader()
                 .read(
                         List.of(
-                                "--config=/dev/null --node-name=a --subnet=auto --overlay-cidr=10.42.0.0/16 --bridge=mybr0 --masquerade --dns"
+                                "--config=/dev/null --node-name=a --subnet=auto --overlay-cidr=10.42.0.0/16,fd42::/48 --bridge=mybr0 --masquerade --dns"
                                         .split(" ", -1)),
                         Map.of());
         try (LinuxKernel kernel = LinuxKernel.open("mesh0")) {
-            ListFile.workloads(StateDirectory.of(state)).keepNow(EarlyWorkloads.lines(config, SUBNETS, kernel.dump()));
+            ListFile.workloads(StateDirectory.of(state))
+                    .keepNow(EarlyWorkloads.lines(config, SUBNETS, kernel.dump(), List.of(earlier)));
         }
     }
 
@@ -123,16 +124,19 @@ class WorkloadEdgeTest {
         Namespace.inside(() -> {
             feed("ip -batch -", """
                     link del tunl1
-                    link add br-1a type bridge
-                    link add veth1234567 master br-1a type veth
+                    link add docker0 type bridge
+                    link add veth1234567 master docker0 type veth
+                    link add shop type bridge
                     link add br-lan type bridge
+                    link add br-100 type bridge
+                    link add br-dmz type bridge
                     tuntap add card mode tap
-                    link set card master br-lan
-                    link add br-wan up type bridge
-                    address add 192.0.2.1/24 dev br-wan
+                    link set card master br-dmz
+                    link add br-ex up type bridge
+                    address add 192.0.2.1/24 dev br-ex
                     route add default via 192.0.2.254
                     """);
-            store();
+            store("containers shop", "containers br-dmz");
         });
         assertThat(state.resolve("workloads"))
                 .content(StandardCharsets.ISO_8859_1)
@@ -145,10 +149,48 @@ class WorkloadEdgeTest {
                 --ip-forward=true
                 --dns=true
                 --subnet=10.42.1.0/24
+                --subnet=fd42:0:0:1::/64
                 --overlay-cidr=10.42.0.0/16
-                br-lan
-                br-wan
+                --overlay-cidr=fd42::/48
+                containers docker0
+                containers shop
+                machines br-100
+                machines br-dmz
+                machines br-ex
                 """);
-        assertThat(EarlyWorkloads.read(state).orElseThrow().bridges().except()).containsExactly("br-lan", "br-wan");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shop, 1", "br-0123456789ab, 1", "br-lan, 0", "br-ex, 0", "office, 0"})
+    void afterABootOnlyContainersReachTheNameServer(String name, int queries) throws Exception {
+        Namespace.inside(() -> {
+            feed(
+                    "ip -batch -",
+                    "link del tunl1\nlink add docker0 type bridge\nlink add shop type bridge\nlink add office type bridge\n");
+            store("containers shop", "containers office");
+            feed(
+                    "ip -batch -",
+                    "link del shop\nlink del office\nlink set lo up\naddress add 169.254.114.53/32 dev lo\n");
+            run("sysctl -w net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.default.rp_filter=0");
+            feed(
+                    "nft -f -",
+                    "table ip seen { chain last { type filter hook input priority 400; udp dport 53 counter; }; }\n");
+            try (Tun uplink = new Tun("br-ex");
+                    Tun office = new Tun("office")) {
+                EarlyWorkloads.read(state).orElseThrow().restore();
+                try (Tun shop = new Tun("shop");
+                        Tun project = new Tun("br-0123456789ab");
+                        Tun lan = new Tun("br-lan")) {
+                    Map.of("br-ex", uplink, "office", office, "shop", shop, "br-0123456789ab", project, "br-lan", lan)
+                            .get(name)
+                            .inject(Packets.packet(
+                                    "172.18.0.2",
+                                    "169.254.114.53",
+                                    Packets.UDP,
+                                    HexFormat.of().parseHex("0400003500080000")));
+                }
+            }
+            assertThat(run("nft list table ip seen")).contains("packets " + queries + " ");
+        });
     }
 }

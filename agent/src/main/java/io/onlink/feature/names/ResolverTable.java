@@ -59,7 +59,7 @@ public final class ResolverTable {
         rules.add(new NftRule(QUERY, List.of(NftExpression.jump(CONTAINERS))));
         rules.add(new NftRule(QUERY, DropLog.add(Family.IPV4).steps()));
         rules.add(new NftRule(QUERY, List.of(NftExpression.DROP)));
-        NftMatch.from(bridges, NftExpression.ACCEPT)
+        Stream.concat(NftMatch.from(bridges.names(), NftExpression.ACCEPT), NftMatch.ANY.fromExpected(bridges))
                 .forEach(match -> rules.add(new NftRule(CONTAINERS, match.steps())));
         try (NetlinkConnection connection = OwnedTable.connect()) {
             OwnedTable.of(connection, TableNames.DNS)

@@ -54,8 +54,7 @@ public final class NetworkRules implements AutoCloseable {
                 links.bridge(),
                 directLinks(all).isEmpty()
                         ? ContainerBridges.NONE
-                        : BridgePort.containerBridges(all, links.bridge(), List.of(links.nodeIp()))
-                                .among(all));
+                        : BridgePort.containerBridges(all, links.bridge(), List.of(links.nodeIp())));
     }
 
     /** Direct routes share their link with the default route. So rules cover them only if the overlay's addresses tell their packets apart. */

@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.route.ReconcileResult;
@@ -33,6 +34,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Gives the workloads their way to the outside at boot: their gateway, masquerading, and the table that protects the name server.
@@ -45,6 +48,9 @@ import java.util.Optional;
 public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     private static final List<Setting> STORED = List.of(
             Setting.TUNNEL, Setting.BRIDGE, Setting.MASQUERADE, Setting.FORWARD_RULES, Setting.IP_FORWARD, Setting.DNS);
+
+    private static final String INSIDE = "containers ";
+    private static final String OUTSIDE = "machines ";
 
     /** A Docker that starts at boot turns forwarding on itself, and only then gives the chain FORWARD the policy DROP. */
     private static final Path DOCKER = Path.of("/etc/systemd/system/multi-user.target.wants/docker.service");
@@ -70,7 +76,7 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                         .toList();
                 try {
                     if (!now.equals(links)) {
-                        file.keepNow(lines(config, subnets, result.dump()));
+                        file.keepNow(lines(config, subnets, result.dump(), file.last()));
                         links = now;
                     }
                 } catch (KernelException e) {
@@ -80,8 +86,13 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
         };
     }
 
-    /** The content of the file. It is empty while another link has the subnet, because the gateway's address may be a router's. */
-    public static List<String> lines(Config config, List<Prefix> subnets, Dump dump) throws KernelException {
+    /**
+     * The content of the file. It is empty while another link has the subnet, because the gateway's address may be a router's.
+     *
+     * @param earlier the last content. A bridge loses its containers before a shutdown, and has to stay in the file
+     */
+    public static List<String> lines(Config config, List<Prefix> subnets, Dump dump, List<String> earlier)
+            throws KernelException {
         Network network = Network.of(config, subnets, 0);
         if (NetworkCheck.subnetInUse(network, dump.links()).isPresent()) {
             return List.of();
@@ -92,8 +103,10 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                 .forEach(setting -> lines.add(BootSettings.flag(setting, config.text(setting))));
         subnets.forEach(subnet -> lines.add(BootSettings.flag(Setting.SUBNET, subnet)));
         config.overlay().forEach(prefix -> lines.add(BootSettings.flag(Setting.OVERLAY_CIDR, prefix)));
-        lines.addAll(BridgePort.containerBridges(dump.links(), network.bridge(), dump.gateways())
-                .except());
+        ContainerBridges seen =
+                BridgePort.containerBridges(dump.links(), network.bridge(), dump.gateways(), named(INSIDE, earlier));
+        seen.names().forEach(name -> lines.add(INSIDE + name));
+        seen.except().forEach(name -> lines.add(OUTSIDE + name));
         return lines;
     }
 
@@ -105,11 +118,27 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
         }
         Config config = BootSettings.ofStored(
                 lines.stream().filter(line -> line.startsWith("--")).toList(), state);
-        return Optional.of(new EarlyWorkloads(
-                config,
-                new ContainerBridges(
-                        ContainerBridges.USUAL.names(),
-                        lines.stream().filter(line -> !line.startsWith("--")).toList())));
+        return Optional.of(
+                new EarlyWorkloads(config, new ContainerBridges(named(INSIDE, lines), named(OUTSIDE, lines))));
+    }
+
+    private static List<String> named(String kind, List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.startsWith(kind))
+                .map(line -> line.substring(kind.length()))
+                .toList();
+    }
+
+    /** The stored facts count only for the bridges that do not exist yet, because the host's network may have changed with this boot. */
+    private ContainerBridges bridgesAt(Dump dump) throws KernelException {
+        ContainerBridges seen =
+                BridgePort.containerBridges(dump.links(), config.bridge().orElse(""), dump.gateways(), bridges.names());
+        BinaryOperator<List<String>> both = (now, stored) -> Stream.concat(
+                        now.stream(),
+                        stored.stream().filter(name -> dump.link(name).isEmpty()))
+                .toList();
+        return new ContainerBridges(
+                both.apply(seen.names(), bridges.names()), both.apply(seen.except(), bridges.except()));
     }
 
     /**
@@ -125,7 +154,7 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                 return;
             }
             Network network = Network.of(config, config.subnets(), 0);
-            writeRules(network);
+            writeRules(network, dump);
             if (dump.link(network.bridge()).isPresent()
                     && NetworkCheck.subnetInUse(network, dump.links()).isEmpty()) {
                 for (Prefix pool : network.pools()) {
@@ -135,15 +164,21 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                     }
                 }
             }
-            if (config.ipForward() && !dump.forwarding() && !Files.exists(DOCKER)) {
+            boolean forward = config.ipForward() && !Files.exists(DOCKER);
+            if (forward && !dump.forwarding()) {
                 EarlyBridge.apply(kernel, new Change.EnableForwarding(""));
+            }
+            if (forward
+                    && !dump.ipv6Forwarding()
+                    && !Family.IPV6.among(network.pools()).isEmpty()) {
+                EarlyBridge.apply(kernel, new Change.EnableIpv6Forwarding(network.bridge()));
             }
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }
     }
 
-    private void writeRules(Network network) throws KernelException {
+    private void writeRules(Network network, Dump dump) throws KernelException {
         if (config.masquerade()) {
             try (NatTable nat = new NatTable(new NatScope(
                     network.subnets(),
@@ -162,7 +197,7 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
             }
         }
         if (config.dns()) {
-            ResolverTable.ensure(config, network.pools().get(0).tunnelAddress(), bridges);
+            ResolverTable.ensure(config, network.pools().get(0).tunnelAddress(), bridgesAt(dump));
         }
     }
 }

@@ -43,13 +43,18 @@ public record NftMatch(List<NftExpression> steps) {
         return outer.port() == 0 ? protocol : protocol.then(loadPort(), compare(Comparison.EQ, port));
     }
 
-    /** The rules of a chain that gives this verdict to the packets from these bridges, and returns all others. */
-    public static Stream<NftMatch> from(ContainerBridges bridges, NftExpression verdict) {
+    /** The rules that give this verdict to the packets from these links. */
+    public static Stream<NftMatch> from(List<String> links, NftExpression verdict) {
+        return links.stream()
+                .map(link -> ANY.named(NftUapi.NFT_META_IIFNAME, link).then(verdict));
+    }
+
+    /** The last rules of a chain. They accept the packets that match this from the bridges that a runtime creates later. */
+    public Stream<NftMatch> fromExpected(ContainerBridges bridges) {
         return Stream.concat(
-                bridges.except().stream()
-                        .map(link -> ANY.named(NftUapi.NFT_META_IIFNAME, link).then(NftExpression.RETURN)),
-                bridges.names().stream()
-                        .map(link -> ANY.named(NftUapi.NFT_META_IIFNAME, link).then(verdict)));
+                from(bridges.except(), NftExpression.RETURN),
+                bridges.expected().stream()
+                        .map(link -> named(NftUapi.NFT_META_IIFNAME, link).accept()));
     }
 
     /** Packets that arrive on a link with this name or kind. */

@@ -67,14 +67,20 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
      */
     public static ContainerBridges containerBridges(List<Link> links, String own, Collection<Ipv4> underlay)
             throws KernelException {
+        return containerBridges(links, own, underlay, List.of());
+    }
+
+    /** The same, but the {@code known} bridges also count while they have no port. */
+    public static ContainerBridges containerBridges(
+            List<Link> links, String own, Collection<Ipv4> underlay, List<String> known) throws KernelException {
         List<Link> candidates = links.stream()
                 .filter(link -> !link.name().equals(own)
-                        && (link.kind().equals("bridge") || ContainerBridges.hasUsualName(link.name())))
+                        && (link.kind().equals("bridge") || ContainerBridges.resemblesRuntimeName(link.name())))
                 .toList();
         List<Veth> all = candidates.isEmpty() ? List.of() : allLinks();
         Map<String, Integer> indexes = all.stream()
                 .collect(Collectors.toMap(one -> one.link.name(), one -> one.link.index(), (first, last) -> last));
-        List<String> names = new ArrayList<>(ContainerBridges.USUAL.names());
+        List<String> names = new ArrayList<>();
         List<String> except = new ArrayList<>();
         for (Link link : candidates) {
             int index = indexes.getOrDefault(link.name(), Integer.MIN_VALUE);
@@ -85,11 +91,13 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
                                     || (port.link.kind().equals("veth")
                                             && port.link.name().matches(RUNTIME_PORT)))
                     && link.networks().noneMatch(network -> underlay.stream().anyMatch(network::contains));
-            boolean usual = ContainerBridges.hasUsualName(link.name());
-            if (usual && !inside) {
-                except.add(link.name());
-            } else if (!usual && inside && ports.stream().anyMatch(port -> port.namespace >= 0)) {
+            if (inside
+                    && (ContainerBridges.hasRuntimeName(link.name())
+                            || known.contains(link.name())
+                            || ports.stream().anyMatch(port -> port.namespace >= 0))) {
                 names.add(link.name());
+            } else if (ContainerBridges.resemblesRuntimeName(link.name())) {
+                except.add(link.name());
             }
         }
         return new ContainerBridges(names, except);

@@ -10,6 +10,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.DropReason;
 import io.onlink.feature.guard.rules.OwnSources;
+import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.nft.DropLog;
 import io.onlink.linux.nft.NftChain;
@@ -66,7 +67,11 @@ enum NftSourceLayout {
                             .accept());
         }
         own.subnets().forEach(subnet -> add.accept(WRONG_LINK, from(subnet).then(NftExpression.jump(CONTAINERS))));
-        NftMatch.from(own.bridges(), NftExpression.ACCEPT).forEach(match -> add.accept(CONTAINERS, match));
+        NftMatch.from(own.bridges().names(), NftExpression.ACCEPT).forEach(match -> add.accept(CONTAINERS, match));
+        // These rules would turn connection tracking on, but a runtime has done that already.
+        if (own.bridges().names().stream().anyMatch(ContainerBridges::hasRuntimeName)) {
+            ANY.reply().fromExpected(own.bridges()).forEach(match -> add.accept(CONTAINERS, match));
+        }
         for (String link : List.of(tunnel, Device.PREFIX + "+")) {
             add.accept(WRONG_LINK, ANY.named(outputLink, link).then(goTo(REFUSE)));
         }

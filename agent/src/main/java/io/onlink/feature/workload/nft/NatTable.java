@@ -197,7 +197,7 @@ public final class NatTable implements AutoCloseable {
         add.accept(INTO_MESH, DNAT.then(goTo(AS_TUNNEL)));
         add.accept(INTO_MESH, LOCAL.then(goTo(AS_TUNNEL)));
         add.accept(INTO_MESH, ANY.then(jump(CONTAINERS)));
-        NftMatch.from(scope.containers(), goTo(AS_TUNNEL)).forEach(match -> add.accept(CONTAINERS, match));
+        NftMatch.from(scope.containers().names(), goTo(AS_TUNNEL)).forEach(match -> add.accept(CONTAINERS, match));
         // Peers admit the addresses of a LAN from its gateway. Only the first packet of a connection passes this chain.
         scope.lans().forEach(lan -> add.accept(INTO_MESH, from(lan).then(goTo(FROM_LAN))));
         if (!scope.lans().isEmpty()) {
