@@ -31,6 +31,7 @@ import io.onlink.core.state.NodeKeyFile;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StoredKeys;
+import io.onlink.linux.Namespace;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -49,6 +50,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -679,6 +681,32 @@ class NewHostTest {
         assertThat(Files.readString(file("a/grant")).equals(grant)).isEqualTo(status == 0);
         assertThat(join("b", renewal)).isEqualTo(78);
         assertThat(printed(err)).contains("only renews the grant of a member");
+    }
+
+    @Test
+    @Tag("netns")
+    void hostAtAnotherAddressThanItsGrantWritesNothing() throws Exception {
+        assertThat(init("--grants")).as(printed(err)).isZero();
+        AuthorityDirectory authority = new AuthorityDirectory(file("a/authority"));
+        String grant = authority.sign(
+                new Grant(
+                        "b",
+                        List.of(Ipv4.parse("203.0.113.7")),
+                        List.of(Prefix.parse("10.50.2.0/24")),
+                        Optional.empty()),
+                Optional.empty());
+        String invitation = new Invitation(
+                        List.of("overlay-cidr=10.50.0.0/16", "node-name=b", "seed=172.16.0.1"),
+                        Map.of(Setting.KEY_FILE, KEY, Setting.AUTHORITY, authority.publicKey(), Setting.GRANT, grant))
+                .text();
+
+        Namespace.inside(() -> {
+            Namespace.feed("ip -batch -", "link add lan up type bridge\naddress add 172.16.0.9/24 dev lan\n");
+            assertThat(join("b", invitation)).isEqualTo(78);
+        });
+
+        assertThat(printed(err)).contains("the grant is for [203.0.113.7]", "--node-ip 172.16.0.9");
+        assertThat(file("b/onlink.yaml")).doesNotExist();
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.query.StoppedAgent;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.ResolverService;
@@ -150,17 +151,29 @@ final class NewHost {
             Service.start();
             out.println("started the service " + Service.NAME);
         }
-        new AgentWait(
-                        agent,
-                        out,
-                        AgentWait.PATIENCE,
-                        silence -> (service && !restarting) ? Service.hasEnded() : silence.compareTo(RESTART) > 0)
-                .await(needsPeer);
+        await(config, needsPeer);
         if (service
                 && config.bridge().isPresent()
                 && config.masquerade()
                 && config.cni().isEmpty()) {
             connectRuntime(agent);
+        }
+    }
+
+    /** The agent of a removed host ends without an error. */
+    private void await(Config config, boolean needsPeer) throws ExitException {
+        try {
+            new AgentWait(
+                            config.location(),
+                            out,
+                            AgentWait.PATIENCE,
+                            silence -> (service && !restarting) ? Service.hasEnded() : silence.compareTo(RESTART) > 0)
+                    .await(needsPeer);
+        } catch (ExitException e) {
+            throw config.grant().isPresent() && StoppedAgent.isRemoved(config)
+                    ? ExitException.unavailable(
+                            "'onlink remove' has revoked this grant; on the authority's host, run: onlink invite NAME ADDRESS | ssh root@ADDRESS onlink join")
+                    : e;
         }
     }
 
