@@ -60,7 +60,7 @@ public enum StateFile {
             "with `access: enforce`, the line `# onlink access-nft 1` and a script for `nft` that closes this host's subnets",
             "if the agent runs in a container, a boot may leave the workloads without access rules"),
     WORKLOADS(
-            "a line `--setting=value` for each subnet and for the settings that workloads need at boot; a line with the name of each bridge that leads to other machines",
+            "a line `--setting=value` for each subnet and for the settings that workloads need at boot; lines `containers NAME` and `machines NAME` say where other bridges lead",
             "after a boot, workloads may need the agent to reach the outside"),
     GENERATION("the number of the last run", "peers may take longer to accept this host after its next restart"),
     SENIORITY(
