@@ -51,9 +51,7 @@ public final class AgentLookup {
             HostSettings settings = new HostSettings(call);
             boolean service = Service.reads(settings.file()) && agent.isDefault();
             if (service && Service.state("Result").equals("exit-code")) {
-                return Optional.of(Code.SETTINGS
-                        .error("the service has failed" + Service.lastError())
-                        .advise("see 'onlink doctor' and 'journalctl -u " + Service.NAME + "'"));
+                return Optional.of(Code.SETTINGS.error("the service has failed" + Service.lastError()));
             }
             if (!settings.exist()) {
                 return Optional.empty();

@@ -97,8 +97,7 @@ public final class AgentWait {
                 return progress.get();
             }
             if (ended.test(Duration.ofNanos(System.nanoTime() - silentSince))) {
-                throw ExitException.unavailable(
-                        "the agent does not start" + Service.lastError() + "; see: journalctl -u " + Service.NAME);
+                throw ExitException.unavailable("the agent does not start" + Service.lastError());
             }
             long waited = System.nanoTime() - start;
             if (waited > SLOW.toNanos()) {

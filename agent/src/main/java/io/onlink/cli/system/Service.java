@@ -254,15 +254,15 @@ public final class Service {
         }
     }
 
-    /** The reason in the service's log, after a colon; empty if there is none. */
+    /** The end of a sentence, with the reason in the service's log. Nothing may follow, because the reason can end with a command. */
     public static String lastError() {
         return Programs.run("journalctl", "--unit=" + NAME, "--lines=50", "--output=cat")
                 .output()
                 .lines()
                 .filter(line -> line.contains(ERROR) || line.startsWith("onlink: "))
                 .reduce((earlier, later) -> later)
-                .map(line -> ": "
+                .map(line -> " ('journalctl -u " + NAME + "' has more): "
                         + line.replaceFirst("^.*?" + ERROR + "|^onlink: ", "").strip())
-                .orElse("");
+                .orElse("; see 'onlink doctor' and 'journalctl -u " + NAME + "'");
     }
 }
