@@ -89,9 +89,9 @@ final class FirewallRules {
     List<BaseChain> baseChains() {
         return baseChains.stream()
                 .filter(chain -> !isTooLarge(chain.name().table()))
-                // The agent removes this chain of NatTable in its first pass.
+                // After a boot, this chain of NatTable closes the mesh until the first pass.
                 .filter(chain -> !(chain.name().table().name().equals(TableNames.NAT)
-                        && chain.name().name().equals("at_boot")))
+                        && chain.hook() == NftUapi.NF_INET_FORWARD))
                 .toList();
     }
 
