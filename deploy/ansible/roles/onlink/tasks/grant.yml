@@ -14,11 +14,16 @@
   register: onlink_address
   changed_when: false
 
-- name: Collect the names that the members report # noqa: run-once[task]
+- name: Note the name that the host reports
   ansible.builtin.set_fact:
-    onlink_reported: >-
-      {{ onlink_seen | selectattr('member') | map(attribute='name') | map('extract', hostvars, ['onlink_address', 'stdout'])
-         | select('defined') | map('from_json') | map(attribute='name') | list }}
+    onlink_name: "{{ (onlink_address.stdout | from_json).name | string if onlink_host.member else '' }}"
+
+- name: Collect the names of all hosts # noqa: run-once[task]
+  ansible.builtin.set_fact:
+    onlink_names: >-
+      {{ groups[onlink_group]
+         + groups[onlink_group] | map('extract', hostvars, ['onlink_host_settings', 'node-name']) | select('defined') | list
+         + groups[onlink_group] | map('extract', hostvars, 'onlink_name') | select('defined') | list }}
   run_once: true
 
 # Names and node keys are public, so a member could report those of another one.
@@ -27,12 +32,10 @@
     msg: >-
       This host reports the name {{ onlink_name }}, which another host has too. If it is the right one, give it that node-name
       in onlink_host_settings.
-  vars:
-    onlink_name: "{{ (onlink_address.stdout | from_json).name }}"
   ignore_errors: false
   when: >-
-    onlink_host.member and onlink_name != onlink_new_name
-    and (onlink_name in groups[onlink_group] or onlink_reported | select('eq', onlink_name) | list | length > 1)
+    onlink_host.member and onlink_name not in [inventory_hostname, onlink_new_name]
+    and onlink_names | select('eq', onlink_name) | list | length > 1
 
 # The host may be hostile. Its answers cannot become flags, and a new name, a subnet or a LAN comes only from the inventory.
 - name: Sign the grant
