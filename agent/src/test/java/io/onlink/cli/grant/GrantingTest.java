@@ -10,6 +10,8 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Placeholder;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -151,5 +153,24 @@ class GrantingTest {
         live.add(Holder.parse("home - " + Placeholder.of(DB) + " -"));
         assertThat(rules().renew(home, Optional.empty()).addresses()).isEqualTo(home.addresses());
         assertThat(rules().newKey(new SplittableRandom(1)).key()).isNotEqualTo(DB);
+    }
+
+    @Test
+    void listOfAnotherFormatIsNotTakenForEmpty(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("grants"), "# onlink grants 2\n");
+
+        assertThatThrownBy(new AuthorityDirectory(directory)::list).hasMessageContaining("does not begin with");
+    }
+
+    @Test
+    void meshWithoutAnOverlayNeedsAGivenSubnet() throws ConfigException {
+        Granting rules = new Granting(
+                FreshHost.reader()
+                        .read(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.50.97.0/24"), Map.of()),
+                live,
+                absent,
+                listed);
+
+        assertThatThrownBy(() -> rules.pool("job-*", List.of())).hasMessageContaining("add --subnet");
     }
 }
