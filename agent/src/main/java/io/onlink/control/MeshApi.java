@@ -1,6 +1,6 @@
 package io.onlink.control;
 
-import io.onlink.base.config.Suggestions;
+import io.onlink.base.error.Suggestions;
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Response;
 import io.onlink.base.thread.FatalErrors;

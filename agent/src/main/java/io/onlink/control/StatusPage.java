@@ -1,6 +1,6 @@
 package io.onlink.control;
 
-import io.onlink.base.config.Suggestions;
+import io.onlink.base.error.Suggestions;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
@@ -242,7 +242,9 @@ public final class StatusPage {
         return Response.text(
                 400,
                 "this host has no peer '" + Report.clipped(word, Report.MAX_WORD) + "'"
-                        + (similar.isEmpty() ? "; 'onlink members' lists all hosts" : similar));
+                        + (similar.isEmpty()
+                                ? "; 'onlink members' lists all hosts, and 'onlink services' all services"
+                                : similar));
     }
 
     /** What {@code onlink init} and {@code onlink join} say when the agent is ready. */

@@ -744,6 +744,43 @@ class NewHostTest {
     }
 
     @Test
+    void invitationCarriesTheHostsOfServices() throws Exception {
+        assertThat(join("b", invite(MESH + "service-hosts=*@db-*\nservice-hosts=ca@ops\n")))
+                .as(printed(err))
+                .isZero();
+
+        assertThat(file("b/onlink.yaml")).content().contains("*@db-*", "ca@ops");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--grants, b, a grant is for one address",
+        "--grants, b 192.0.2.2, does not know the members yet",
+        "--http=off, b 192.0.2.2, has no authority"
+    })
+    void noGrantIsSignedWithoutTheFactsForIt(String flag, String arguments, String reason) throws Exception {
+        assertThat(init(flag)).as(printed(err)).isZero();
+
+        assertThat(invite(
+                        MESH + (flag.equals("--grants") ? "authority=" + file("a/authority.pub") + "\n" : ""),
+                        arguments.split(" ", -1)))
+                .isEmpty();
+        assertThat(printed(err)).contains(reason);
+    }
+
+    @Test
+    void meshNeverGetsASecondAuthority() throws Exception {
+        assertThat(init("--grants", "--authority=/other.pub", "--grant=/other")).isEqualTo(78);
+        assertThat(printed(err)).contains("--grants creates the authority");
+        assertThat(init("--grants")).as(printed(err)).isZero();
+        Files.move(file("a/authority"), file("lost"));
+
+        assertThat(init("--grants")).isEqualTo(78);
+        assertThat(printed(err)).contains("has an authority already");
+        assertThat(file("a/authority")).doesNotExist();
+    }
+
+    @Test
     void newHostWaitsUntilTheMeshChecksGrants() throws Exception {
         assertThat(init("--grants")).as(printed(err)).isZero();
 

@@ -3,6 +3,7 @@ package io.onlink.base.config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.inet.ServiceNames;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -65,6 +66,12 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
                 end = found + parts[i].length();
             }
             return name.substring(end).endsWith(parts[parts.length - 1]);
+        }
+
+        /** The service that a pattern such as {@code db.onlink} names. */
+        public Optional<String> service() {
+            return Optional.of(ServiceNames.withoutDomain(pattern))
+                    .filter(name -> name.length() < pattern.length() && ServiceNames.isName(name));
         }
 
         /** Whether the prefix contains the address. A pattern contains no address. */

@@ -4,6 +4,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
+import io.onlink.base.inet.ServiceNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -170,9 +173,26 @@ public record Config(
 
     /** The access rules, in the order given, without duplicates. */
     public List<AccessRule> allow() {
-        return Stream.of(text(Setting.ALLOW).split(",", -1))
-                .filter(rule -> !rule.matches("none|"))
-                .map(AccessRule::parse)
+        return list(Setting.ALLOW, AccessRule::parse);
+    }
+
+    /** The services that programs on this host offer. */
+    public List<String> services() {
+        return list(Setting.SERVICE, ServiceNames::name);
+    }
+
+    /** Tests whether a service, the first argument, may be offered by a host of that name. */
+    public BiPredicate<String, String> mayOffer() {
+        List<ServiceRule> rules = list(Setting.SERVICE_HOSTS, ServiceRule::parse);
+        return (service, host) -> authority.isEmpty()
+                || host.startsWith(service + "-")
+                || rules.stream().anyMatch(rule -> rule.allows(service, host));
+    }
+
+    private <T> List<T> list(Setting setting, Function<String, T> parser) {
+        return Stream.of(text(setting).split(",", -1))
+                .filter(value -> !value.matches("none|"))
+                .map(parser)
                 .distinct()
                 .toList();
     }

@@ -5,6 +5,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
+import io.onlink.base.inet.ServiceNames;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,7 @@ final class CrossChecks {
         checkWorkloads();
         checkDns();
         checkDhcp();
+        checkServices();
         checkAccess();
         checkPorts();
         checkKeys();
@@ -268,6 +270,11 @@ final class CrossChecks {
         } else if (length > DHCP_LENGTH) {
             values.problem(Setting.DHCP, "needs a subnet of the size /" + DHCP_LENGTH + " or larger");
         }
+    }
+
+    private void checkServices() {
+        var unusedNames = values.manyUnless("none", Setting.SERVICE, ServiceRule.MAX_INSTANCES, ServiceNames::name);
+        var unusedRules = values.manyUnless("none", Setting.SERVICE_HOSTS, ServiceRule.MAX_RULES, ServiceRule::parse);
     }
 
     private void checkAccess() {

@@ -1,5 +1,6 @@
 package io.onlink.base.config;
 
+import io.onlink.base.error.Suggestions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.onlink.base.config;
 
+import io.onlink.base.error.Suggestions;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -157,6 +157,14 @@ public enum Setting {
             Form.one("BOOLEAN", "", "false"),
             "Whether guests on the bridge get an IPv4 address from the upper half of the subnet, and their names. Containers then use the lower half. Needs dns and bridge.",
             "true on hosts with virtual machines."),
+    SERVICE(
+            Form.many("NAME", "", "none"),
+            "A service that a program on this host offers; at most 32. On hosts with dns, NAME.onlink then leads to this host's address in the mesh.",
+            "The same name on all hosts that run the program. Containers use an alias or a label instead."),
+    SERVICE_HOSTS(
+            Form.many("RULE", "", "none").scope(INVITED_AS_EXTRA, UNREPORTED),
+            "With an authority, the hosts that may offer a service besides those named SERVICE-*: SERVICE@HOSTS, in which * stands for any characters; at most 64.",
+            "The same list on all hosts, such as redis@db-*."),
     CNI(
             Form.one("DIR", "", "none"),
             "A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none."
@@ -177,7 +185,7 @@ public enum Setting {
             "Set count, add the rules that 'onlink status' names, and then set enforce. The node IP is not filtered."),
     ALLOW(
             Form.many("RULE", "", "none"),
-            "An access rule, FROM:PORT or FROM:PORT@TO; at most 64. FROM and TO are node names, in which * stands for any characters, or prefixes. PORT is tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all. Needs access.",
+            "An access rule, FROM:PORT or FROM:PORT@TO; at most 64. FROM and TO are node names, in which * stands for any characters, or prefixes. TO can also be a service, such as db.onlink. PORT is tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all. Needs access.",
             "The same list on all hosts, such as ops-*:all,web-*:tcp/5432@db-*."),
     SHARED_RULES(
             Form.one("BOOLEAN", "", "false").scope(UNREPORTED),

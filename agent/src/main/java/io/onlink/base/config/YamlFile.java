@@ -1,5 +1,6 @@
 package io.onlink.base.config;
 
+import io.onlink.base.error.Suggestions;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,9 @@
 package io.onlink.cli.admin;
 
 import io.onlink.base.config.InputText;
-import io.onlink.base.config.Suggestions;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.error.Suggestions;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.cli.call.Invocation;

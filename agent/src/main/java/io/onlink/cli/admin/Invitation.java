@@ -180,7 +180,13 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
                         .append(setting.key())
                         .append('=')
                         .append(Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8))));
-        return extras.text(settings.stream().filter(Invitation::isExtra).toList()) + text + SUM + sum(text.toString());
+        return extras.text(settings.stream()
+                        .filter(Invitation::isExtra)
+                        .map(setting -> recode(setting, Base64.getEncoder()::encode))
+                        .toList())
+                + text
+                + SUM
+                + sum(text.toString());
     }
 
     /**
@@ -242,14 +248,15 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
         Extras extras = Extras.parse(given.substring(0, start));
         Stream.of(Extras.checked(given.substring(0, start)).split(",", -1))
                 .filter(Invitation::isExtra)
+                .map(setting -> recode(setting, Base64.getDecoder()::decode))
                 .forEach(settings::add);
         return new Invitation(settings, files, extras);
     }
 
-    /** Access rules travel in base64, because readers ignore the characters * and @. */
+    /** Rules travel in base64, because readers ignore the characters * and @. */
     private static String recode(String setting, UnaryOperator<byte[]> coding) {
-        String key = Setting.ALLOW.key() + "=";
-        return setting.startsWith(key)
+        String key = setting.substring(0, setting.indexOf('=') + 1);
+        return Stream.of(Setting.ALLOW, Setting.SERVICE_HOSTS).anyMatch(rules -> key.equals(rules.key() + "="))
                 ? key
                         + new String(
                                 coding.apply(setting.substring(key.length()).getBytes(StandardCharsets.UTF_8)),

@@ -3,9 +3,11 @@ package io.onlink.cli.setup;
 import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.InputText;
 import io.onlink.base.config.Seed;
+import io.onlink.base.config.ServiceRule;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.inet.ServiceNames;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.status.Problem;
@@ -77,12 +79,14 @@ record Assignment(Setting setting, String operator, List<String> values) {
     /** A seed, a rule or a prefix has several spellings. */
     private Object meaning(String value, AccessRule.ListParser rules) throws ExitException {
         try {
-            if (setting == Setting.SEED) {
-                return Seed.parse(value);
-            } else if (setting == Setting.ALLOW) {
-                return rules.next(value);
-            }
-            return setting == Setting.MIN_PREFIX_LENGTH || value.startsWith("auto") ? value : Prefix.parse(value);
+            return switch (setting) {
+                case SEED -> Seed.parse(value);
+                case ALLOW -> rules.next(value);
+                case SERVICE -> ServiceNames.name(value);
+                case SERVICE_HOSTS -> ServiceRule.parse(value);
+                case MIN_PREFIX_LENGTH -> value;
+                default -> value.startsWith("auto") ? value : Prefix.parse(value);
+            };
         } catch (IllegalArgumentException e) {
             throw ExitException.config(setting.key() + ": " + Problem.printable(String.valueOf(e.getMessage())));
         }

@@ -1,6 +1,7 @@
 package io.onlink.core.mesh;
 
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.ServiceNames;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ public final class NodeName implements Comparable<NodeName> {
     public static final int MAX_LENGTH = 63;
 
     /** The ending with which other programs resolve a name. */
-    public static final String DOMAIN = ".onlink";
+    public static final String DOMAIN = ServiceNames.DOMAIN;
 
     private final String text;
 

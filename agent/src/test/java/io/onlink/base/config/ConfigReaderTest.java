@@ -110,6 +110,8 @@ class ConfigReaderTest {
                         "names: false  # default",
                         "dns: false  # default",
                         "dhcp: false  # default",
+                        "service: none  # default",
+                        "service-hosts: none  # default",
                         "cni: none  # default",
                         "kubernetes: false  # default",
                         "encrypt: off  # default",

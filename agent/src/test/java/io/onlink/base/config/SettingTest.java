@@ -2,6 +2,7 @@ package io.onlink.base.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.error.Suggestions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

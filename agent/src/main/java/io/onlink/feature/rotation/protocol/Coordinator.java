@@ -1,7 +1,7 @@
 package io.onlink.feature.rotation.protocol;
 
-import io.onlink.base.config.Suggestions;
 import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.error.Suggestions;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.Removal;

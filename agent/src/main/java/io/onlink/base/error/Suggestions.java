@@ -1,4 +1,4 @@
-package io.onlink.base.config;
+package io.onlink.base.error;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,7 +31,7 @@ public final class Suggestions {
     }
 
     /** The number of insertions, deletions, replacements and swaps of neighbours (optimal string alignment). */
-    static int distance(String a, String b) {
+    public static int distance(String a, String b) {
         int[][] d = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {
             for (int j = 0; j <= b.length(); j++) {
