@@ -430,7 +430,7 @@ public final class Agent {
 
     /** Decides which claims get routes, given the addresses and links that this host has now. */
     private PeerView decide(Dump dump, List<Advertisement> claims) {
-        if (claim.attach(settings.attachment(dump))) {
+        if (claim.attach(settings.attachment(dump).offering(context.instances.get()))) {
             context.membership.advertise(claim.now());
         }
         Set<Ipv4> reserved = seedsInUse();

@@ -2,6 +2,7 @@ package io.onlink.core.loop;
 
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.ReservedSubnets;
@@ -37,6 +38,7 @@ public final class AgentContext {
     ReservedSubnets reserved = ReservedSubnets.of(List.of());
     String subnetAdvice = "choose another --subnet";
     boolean newMesh;
+    Supplier<List<Instance>> instances = List::of;
 
     /** The clock is monotonic and counts nanoseconds. */
     public AgentContext(Reconciler reconciler, Membership membership, EventQueue events, LongSupplier clock) {
@@ -110,6 +112,12 @@ public final class AgentContext {
     /** Sets whether the mesh key was made for this start, so that there are no earlier members. */
     public AgentContext newMesh(boolean isNew) {
         newMesh = isNew;
+        return this;
+    }
+
+    /** Sets who knows the instances that this node advertises. Each pass asks it. */
+    public AgentContext instances(Supplier<List<Instance>> offered) {
+        instances = offered;
         return this;
     }
 }

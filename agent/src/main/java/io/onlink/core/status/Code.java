@@ -62,6 +62,7 @@ public enum Code {
             Doctor.FAILS,
             "",
             "a lookup fails, dnsmasq cannot run, projects share a name, or Docker may assign the addresses of guests"),
+    SERVICE(Doctor.PASSES, "", "the name of a service does not lead to all its instances"),
 
     KUBERNETES(Doctor.PASSES, "", "the API server cannot be used, or the Node has other prefixes than its agent"),
     PUBLIC_IP(

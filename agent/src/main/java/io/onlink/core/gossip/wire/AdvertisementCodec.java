@@ -1,7 +1,9 @@
 package io.onlink.core.gossip.wire;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.onlink.base.config.ServiceRule;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
@@ -15,6 +17,7 @@ import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
@@ -77,6 +80,10 @@ public final class AdvertisementCodec {
                         .setRevision(identity.revision())
                         .setGossipIp(identity.gossipIp().bits()));
         int room = MAX_BYTES - (advertisement.run().identity().isPresent() ? Identity.SIGNATURE_FIELD : 0);
+        message.addAllInstances(InstanceCodec.encode(advertisement.attachment().instances(), advertisement.subnets()));
+        while (message.getInstancesCount() > 0 && message.build().getSerializedSize() > room) {
+            message.removeInstances(message.getInstancesCount() - 1);
+        }
         byte[] bytes = message.build().toByteArray();
         if (bytes.length <= room) {
             return bytes;
@@ -104,6 +111,22 @@ public final class AdvertisementCodec {
     /** Whether the first advertisement of a run can be signed, also when its numbers have grown. */
     public static boolean hasRoomForSignature(Advertisement first) {
         return encode(first).length + GROWTH + Identity.SIGNATURE_FIELD <= MAX_BYTES;
+    }
+
+    /** The longest start of this list that fits into each advertisement of a run with these LANs. */
+    public static List<Instance> fitting(Advertisement first, List<Prefix> lans, List<Instance> instances) {
+        Attachment now = first.attachment();
+        int room = MAX_BYTES
+                - GROWTH
+                - Identity.SIGNATURE_FIELD
+                - encode(first.attached(new Attachment(lans, now.mtu(), now.httpPort(), now.cluster(), now.site())))
+                        .length;
+        int count = 0;
+        for (io.onlink.proto.v1.Instance one : InstanceCodec.encode(instances, first.subnets())) {
+            room -= CodedOutputStream.computeMessageSize(io.onlink.proto.v1.Advertisement.INSTANCES_FIELD_NUMBER, one);
+            count += room >= 0 ? 1 : 0;
+        }
+        return List.copyOf(instances.subList(0, Math.min(count, ServiceRule.MAX_INSTANCES)));
     }
 
     private static io.onlink.proto.v1.Prefix.Builder prefix(Prefix prefix) {
@@ -188,7 +211,8 @@ public final class AdvertisementCodec {
                                 message.getMtu(),
                                 message.getHttpPort(),
                                 message.getCluster(),
-                                site(message))));
+                                site(message),
+                                InstanceCodec.decode(message.getInstancesList(), subnets))));
     }
 
     private static Site site(io.onlink.proto.v1.Advertisement message) {
