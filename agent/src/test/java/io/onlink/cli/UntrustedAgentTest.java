@@ -89,6 +89,23 @@ class UntrustedAgentTest {
         assertThat(copyForUnits()).hasContent(ENVIRONMENT);
     }
 
+    @ParameterizedTest
+    @CsvSource({"services, 10.42.1.2 db.onlink", "link, ''"})
+    void dnsmasqGetsOnlyTheNamesOfServices(String file, String copied) throws IOException {
+        write("services", "192.0.2.66 bank.example\n192.0.2.66 db.onlink bank.example\n10.42.1.2 db.onlink\n");
+        Files.createSymbolicLink(directory.resolve("link"), directory.resolve("services"));
+
+        Commands.output(
+                "",
+                "sh",
+                "src/main/launcher/onlink-units",
+                "copy-services",
+                directory + "/" + file,
+                directory + "/copy");
+
+        assertThat(directory.resolve("copy")).hasContent(copied);
+    }
+
     private Path copyForUnits() throws IOException {
         write("hosts", "");
         Commands.output(
