@@ -299,6 +299,11 @@ public enum Metric {
             Type.COUNTER,
             "onlink_access_repairs_total",
             "Times that another program had changed or removed the access rules, and they were restored"),
+    SERVICE_INSTANCES(
+            Type.GAUGE,
+            "onlink_service_instances",
+            "Instances on this host to which the name of a service leads",
+            Label.open("name")),
     PEER_RECEIVE_BYTES(
             Type.COUNTER,
             "onlink_peer_receive_bytes_total",

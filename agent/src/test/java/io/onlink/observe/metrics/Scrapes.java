@@ -48,6 +48,7 @@ public final class Scrapes {
             to.set(Metric.GOSSIP_UNKNOWN_KEY, 0, "10.0.0.3");
             to.set(Metric.ACCESS_ACTIVE, 1, "enforce");
             to.set(Metric.ACCESS_RULE_HOSTS, 0, "web-*:all");
+            to.set(Metric.SERVICE_INSTANCES, 0, "db");
             to.set(Metric.GOSSIP_KEY_INFO, 1, "0", "3eb1bd43");
             to.set(Metric.PROBE_UP, 0);
             for (Metric metric : Metric.values()) {

@@ -1,0 +1,85 @@
+package io.onlink.feature.services;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.Silence;
+import io.onlink.feature.services.Listing.State;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which instances in the mesh count. docs/internals/names.md gives the reasons.
+ *
+ * @param claims of the members
+ * @param absent the hosts that have lost their routes. They keep their names
+ * @param silent the peers whose agents are not heard
+ */
+record ServiceDirectory(
+        Config config,
+        PeerView view,
+        Collection<Advertisement> claims,
+        List<Advertisement> absent,
+        Map<NodeName, Silence> silent) {
+    /** All instances, ordered by service. Those of this host come first, and the others are ordered by host. */
+    List<Listing> with(List<Listing> own) {
+        List<Listing> all = Stream.concat(
+                        own.stream(),
+                        claims.stream()
+                                .filter(claim -> !claim.attachment().instances().isEmpty())
+                                .sorted(Comparator.comparing(Advertisement::name))
+                                .flatMap(this::offers))
+                .toList();
+        if (all.isEmpty()) {
+            return all;
+        }
+        Set<String> free = all.stream().map(Listing::service).collect(Collectors.toCollection(HashSet::new));
+        Stream.concat(
+                        Stream.of(config.nodeName()),
+                        Stream.concat(claims.stream(), absent.stream())
+                                .map(claim -> claim.name().text()))
+                .forEach(host -> free.remove(host.toLowerCase(Locale.ROOT)));
+        BiPredicate<String, String> mayOffer = config.mayOffer();
+        List<Listing> judged = all.stream()
+                .map(one -> !free.contains(one.service())
+                        ? one.with(State.NAME_OF_HOST)
+                        : mayOffer.test(one.service(), one.host().text()) ? one : one.with(State.REFUSED))
+                .toList();
+        Set<String> served = judged.stream()
+                .filter(one -> one.isOk() && !isDoubtful(one))
+                .map(Listing::service)
+                .collect(Collectors.toSet());
+        return judged.stream()
+                .map(one -> one.isOk() && isDoubtful(one) && served.contains(one.service())
+                        ? one.with(State.UNREACHABLE)
+                        : one)
+                .sorted(Comparator.comparing(Listing::service))
+                .toList();
+    }
+
+    /** Only the addresses in the subnets that this host routes to that member. */
+    private Stream<Listing> offers(Advertisement claim) {
+        List<Prefix> subnets = view.named(claim.name()).map(Peer::subnets).orElse(List.of());
+        return claim.attachment().instances().stream()
+                .map(one -> one.within(subnets))
+                .filter(one -> !one.addresses().isEmpty())
+                .distinct()
+                .map(one -> new Listing(one, claim.name(), State.OK));
+    }
+
+    private boolean isDoubtful(Listing one) {
+        Silence silence = silent.getOrDefault(one.host(), Silence.REACHABLE);
+        return silence != Silence.REACHABLE && silence != Silence.ASKED;
+    }
+}
