@@ -75,7 +75,7 @@ public record AccessPage(Config config, NodeStatus status) {
 
     private Map<String, Object> facts(Flow flow) {
         List<Peer> peers = status.peers().stream().map(PeerStatus::peer).toList();
-        AccessPolicy policy = new AccessPolicy(config, status.self().subnets());
+        AccessPolicy policy = AccessPolicy.now(config, status.self().subnets());
         for (Peer peer : peers) {
             if (!policy.protects(flow.destination())
                     && peer.destinations().stream().anyMatch(one -> one.contains(flow.destination()))) {

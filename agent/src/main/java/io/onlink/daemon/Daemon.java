@@ -51,6 +51,7 @@ import io.onlink.feature.report.StaleSeeds;
 import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Host;
 import io.onlink.feature.rotation.protocol.Self;
+import io.onlink.feature.services.Services;
 import io.onlink.host.preflight.AccessGap;
 import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.linux.model.Dump;
@@ -116,7 +117,8 @@ public final class Daemon {
             AtomicReference<@Nullable Ipv4> foundAddress) {}
 
     /** A node whose tunnel is up. A new node knows no peer from an earlier run. */
-    private record Prepared(Node node, Platform.Routing routing, TrafficMetrics traffic, boolean isNew) {}
+    private record Prepared(
+            Node node, Services services, Platform.Routing routing, TrafficMetrics traffic, boolean isNew) {}
 
     /** A node in the mesh. */
     record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
@@ -229,6 +231,7 @@ public final class Daemon {
         });
         TrafficMetrics traffic = new TrafficMetrics(given.tunnel(), ProcFiles::counters);
         metrics.add(traffic);
+        Services services = subsystems.add(new Services(given, subnets, events::pathsChanged));
         Platform.Routing routing = platform.addSubsystems(startup, shared);
         Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), routing);
         startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
@@ -239,8 +242,11 @@ public final class Daemon {
             throw ExitException.config(
                     "grant: it names a node key, but with so many subnets this host's claim has no room for a signature; sign one with fewer prefixes, or without --node-key");
         }
+        services.local().start(node.self(), shared.restart());
+        node.offer(services.local().offered());
         return new Prepared(
                 node,
+                services,
                 routing,
                 traffic,
                 node.gossipSettings().remembered().isEmpty()
@@ -258,13 +264,14 @@ public final class Daemon {
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
 
         Advertisement self = host.node.self();
-        addMemberSubsystems(startup, self, sockets, driver, api);
+        addMemberSubsystems(startup, self, host.services, sockets, driver, api);
 
         SignOfLife hosts = Node.signOfLife(sockets, driver, host.routing.tunnel());
         AgentContext context = host.node
                 .context(driver, events, System::nanoTime)
                 .askHosts(peer -> hosts.ask(peer, answer -> events.answered(peer.name(), peer.boot(), answer)))
                 .paths(host.routing.paths(), host.routing.probes())
+                .instances(host.services.local()::offered)
                 .storePeers(peerCache::keep)
                 .newMesh(startup.memory().startsNewMesh(startup.keys().keyring()))
                 .keyProofs(startup.keyProofs())
@@ -290,7 +297,12 @@ public final class Daemon {
 
     /** The subsystems that need this node's advertisement. */
     private void addMemberSubsystems(
-            Startup startup, Advertisement self, GossipSockets sockets, GossipDriver driver, ControlApi api) {
+            Startup startup,
+            Advertisement self,
+            Services services,
+            GossipSockets sockets,
+            GossipDriver driver,
+            ControlApi api) {
         StateDirectory disk = startup.memory().directory();
         subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds));
 
@@ -311,7 +323,7 @@ public final class Daemon {
         subsystems.add(
                 new HostNames(given, host, HostsFile.SYSTEM, () -> api.status().paths()));
         if (NameService.isNeeded(given)) {
-            subsystems.add(new NameService(given, host, () -> api.status().paths(), history));
+            subsystems.add(new NameService(given, host, () -> api.status().paths(), services::hostsFile, history));
         }
     }
 

@@ -20,6 +20,7 @@ import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.route.Protection;
@@ -112,6 +113,11 @@ public final class Node {
     /** Completes the first advertisement, so that a restart does not withdraw its LANs for a moment. */
     void observe(Dump dump) {
         self = self.attached(settings.attachment(dump));
+    }
+
+    /** The same for its services. */
+    void offer(List<Instance> instances) {
+        self = self.attached(self.attachment().offering(instances));
     }
 
     /** The first advertisement of this run. */

@@ -21,6 +21,7 @@ import io.onlink.feature.path.PathSettings;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.path.Relaying;
 import io.onlink.feature.report.LanReport;
+import io.onlink.feature.services.Services;
 import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.BootSettings;
 import io.onlink.host.preflight.Coexistence;
@@ -86,7 +87,8 @@ public interface Platform {
         guard.onChange(shared.events()::kernelChanged);
         List<Protection> access = AccessControl.of(config, links.subnets(), guard.coversCarriers(), history)
                 .map(list::add)
-                .map(AccessControl::protection)
+                .map(rules ->
+                        rules.protection(list.find(Services.class).orElseThrow().local()::running))
                 .stream()
                 .toList();
         BootSettings.keep(config, links.subnets(), startup.memory().directory());

@@ -50,8 +50,8 @@ record LockOut(Config before, Config after, List<Prefix> subnets, Senders sender
 
     List<String> risks(DenialLog log, List<Flow> open) {
         boolean counted = before.access() == Config.AccessMode.COUNT;
-        AccessPolicy old = new AccessPolicy(before, subnets);
-        AccessPolicy next = new AccessPolicy(after, subnets);
+        AccessPolicy old = AccessPolicy.now(before, subnets);
+        AccessPolicy next = AccessPolicy.now(after, subnets);
         List<Flow> working = open.stream()
                 .filter(flow -> counted
                         || old.decide(flow, senders.owner(flow.source())).passes())

@@ -10,6 +10,7 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.Protection;
 import io.onlink.core.status.Code;
@@ -28,6 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +39,7 @@ public final class AccessControl implements Subsystem {
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
     private final Config config;
-    private final AccessPolicy policy;
+
     private final Bypasses bypasses;
     private final History history;
     private final AccessReconciler reconciler;
@@ -46,7 +49,7 @@ public final class AccessControl implements Subsystem {
 
     private AccessControl(Config config, List<Prefix> subnets, History history) throws KernelException {
         this.config = config;
-        this.policy = new AccessPolicy(config, subnets);
+        AccessPolicy policy = new AccessPolicy(config, subnets);
         this.bypasses = new Bypasses(policy);
         this.history = history;
         this.reconciler = new AccessReconciler(policy, this::repaired);
@@ -72,8 +75,9 @@ public final class AccessControl implements Subsystem {
         return Optional.of(new AccessControl(config, subnets, history));
     }
 
-    /** It has to come before all other protections. */
-    public Protection protection() {
+    /** It has to come before all other protections. {@code running} gives the instances of services on this host. */
+    public Protection protection(Supplier<List<Instance>> running) {
+        reconciler.followInstances(running);
         return reconciler;
     }
 
@@ -97,6 +101,7 @@ public final class AccessControl implements Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
+        AccessPolicy policy = reconciler.policy();
         to.fact(
                 "access",
                 config.text(Setting.ACCESS) + "; rules for this host: "
@@ -137,11 +142,13 @@ public final class AccessControl implements Subsystem {
                         Code.ACCESS.note("the access rules do not stop a hostile member: " + String.join("; ", gaps)));
     }
 
-    /** A prefix may stand for machines that are no members, so only patterns count. */
+    /** A prefix may stand for machines that are no members, so only patterns count. {@code Services} has the note for a missing service. */
     static Optional<Problem> unmatched(AccessPolicy policy, List<Peer> peers) {
         Predicate<Hosts> isNobody = hosts ->
                 hosts.prefix().isEmpty() && !hosts.covers(policy.config().nodeName()) && count(hosts, peers) == 0;
         List<AccessRule> rules = policy.config().allow().stream()
+                .filter(rule ->
+                        policy.rules().contains(rule) || rule.to().service().isEmpty())
                 .filter(rule -> isNobody.test(policy.rules().contains(rule) ? rule.from() : rule.to()))
                 .toList();
         return rules.isEmpty()
@@ -182,12 +189,13 @@ public final class AccessControl implements Subsystem {
     public void measure(Readings to) throws KernelException {
         to.set(Metric.ACCESS_ACTIVE, reconciler.isInPlace() ? 1 : 0, config.text(Setting.ACCESS));
         to.set(Metric.ACCESS_REPAIRS, (double) repairs.get());
-        for (AccessRule rule : policy.rules()) {
-            to.set(
-                    Metric.ACCESS_RULE_HOSTS,
-                    (double) count(rule.from(), status.view().peers()),
-                    rule.toString());
-        }
+        // A rule leaves this host with its service.
+        to.set(
+                Metric.ACCESS_RULE_HOSTS,
+                reconciler.policy().rules().stream()
+                        .collect(Collectors.toMap(
+                                AccessRule::toString,
+                                rule -> count(rule.from(), status.view().peers()))));
         to.set(Metric.ACCESS_DENIED, (double) AccessTable.denied());
     }
 

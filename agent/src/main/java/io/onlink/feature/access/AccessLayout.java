@@ -134,7 +134,7 @@ final class AccessLayout {
     private void allow(String chain, Family family, Predicate<AccessRule> applies, Map<String, Set<Prefix>> sources) {
         chains.add(chain);
         add(chain, REPLIES.match.accept());
-        for (AccessRule rule : policy.rules()) {
+        for (AccessRule rule : policy.forKernel()) {
             if (rule.has(family) && applies.test(rule)) {
                 NftMatch port = port(ANY, rule.ports(), family).of(family);
                 NftMatch target = rule.to()

@@ -9,9 +9,11 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.feature.path.probe.HostQuestions;
 import io.onlink.feature.path.probe.Probes;
+import io.onlink.feature.services.Sighting;
 import io.onlink.linux.model.Device;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ public final class AccessPolicy {
 
     private final Config config;
     private final List<Prefix> subnets;
+    private final List<Instance> instances;
     private final List<AccessRule> rules;
     private final List<Ports> ownPorts = new ArrayList<>();
 
@@ -39,13 +42,25 @@ public final class AccessPolicy {
         }
     }
 
-    /** The policy of a host with these settings and subnets. */
+    /** The policy of a host with these settings and subnets, on which no service runs. */
     public AccessPolicy(Config config, List<Prefix> subnets) {
+        this(config, subnets, List.of());
+    }
+
+    /** The same with the instances that run on this host now. */
+    public static AccessPolicy now(Config config, List<Prefix> subnets) {
+        return new AccessPolicy(config, subnets, Sighting.running(config, subnets));
+    }
+
+    AccessPolicy(Config config, List<Prefix> subnets, List<Instance> instances) {
         this.config = config;
         this.subnets = List.copyOf(subnets);
+        // At boot there is no instance, and the setting service-hosts may be invalid.
+        this.instances = instances.stream()
+                .filter(one -> config.mayOffer().test(one.service(), config.nodeName()))
+                .toList();
         this.rules = config.allow().stream()
-                .filter(rule ->
-                        rule.to().covers(config.nodeName()) || names(rule, subnets) || names(rule, config.lans()))
+                .filter(rule -> withAddresses(rule).findAny().isPresent())
                 .toList();
         Stream.of(Probes.PORT, HostQuestions.UNUSED_PORT, Device.RELAY_PORT)
                 .forEach(port -> ownPorts.add(Ports.of(Protocol.UDP, port)));
@@ -56,6 +71,28 @@ public final class AccessPolicy {
         if (config.dns()) {
             ownPorts.addAll(List.of(Ports.of(Protocol.UDP, DNS_PORT), Ports.of(Protocol.TCP, DNS_PORT)));
         }
+    }
+
+    /** What a rule means here: itself if its TO fits this host, or else one rule for each local address of its service. */
+    private Stream<AccessRule> withAddresses(AccessRule rule) {
+        if (rule.to().covers(config.nodeName()) || names(rule, subnets) || names(rule, config.lans())) {
+            return Stream.of(rule);
+        }
+        Optional<String> service = rule.to().service();
+        return instances.stream()
+                .filter(one -> service.equals(Optional.of(one.service())))
+                .flatMap(one -> one.addresses().stream())
+                .map(address -> new AccessRule(rule.from(), rule.ports(), Hosts.at(address)));
+    }
+
+    /** The {@link #rules} with addresses in place of services. */
+    List<AccessRule> forKernel() {
+        return rules.stream().flatMap(this::withAddresses).toList();
+    }
+
+    /** The policy while these instances run. */
+    AccessPolicy with(List<Instance> running) {
+        return running.equals(instances) ? this : new AccessPolicy(config, subnets, running);
     }
 
     /** Whether the rule's TO is a prefix that overlaps one of these networks. */
@@ -126,8 +163,10 @@ public final class AccessPolicy {
         }
         return rules.stream()
                 .filter(rule -> rule.ports().contains(flow.port()))
-                .filter(rule ->
-                        rule.to().prefix().isEmpty() ? toSubnet : rule.to().contains(to))
+                .filter(rule -> withAddresses(rule)
+                        .anyMatch(one -> one.to().prefix().isEmpty()
+                                ? toSubnet
+                                : one.to().contains(to)))
                 .filter(rule -> rule.from().contains(flow.source())
                         || sender.filter(name -> rule.from().covers(name.text()))
                                 .isPresent())
@@ -145,7 +184,14 @@ public final class AccessPolicy {
     /** A rule that allows the flow. It has a TO, so that it opens no other host that shares the list. */
     public AccessRule ruleFor(Flow flow, Optional<NodeName> sender) {
         Hosts from = sender.flatMap(name -> Hosts.named(name.text())).orElse(Hosts.at(flow.source()));
-        Hosts to = Hosts.named(config.nodeName())
+        // The host's own address also has other programs than its services.
+        Optional<String> service = instances.stream()
+                .filter(one -> one.addresses().contains(flow.destination())
+                        && !hostAddresses(flow.destination().family()).contains(flow.destination()))
+                .map(one -> one.service() + NodeName.DOMAIN)
+                .filter(name -> name.length() <= NodeName.MAX_LENGTH)
+                .findFirst();
+        Hosts to = Hosts.named(service.orElse(config.nodeName()))
                 .filter(any -> isIn(flow.destination(), subnets))
                 .orElse(Hosts.at(flow.destination()));
         return new AccessRule(from, flow.port(), to);

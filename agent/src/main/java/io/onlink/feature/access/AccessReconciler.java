@@ -1,12 +1,14 @@
 package io.onlink.feature.access;
 
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.linux.model.KernelException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * that part, in {@link #widen}, and enters them after it, in {@link #narrow}. For the loop's thread.
  */
 final class AccessReconciler implements Protection, AutoCloseable {
-    private final AccessPolicy policy;
+    private volatile AccessPolicy policy;
+    private Supplier<List<Instance>> instances = List::of;
 
     private final Runnable onRepair;
     private final AccessTable table = new AccessTable();
@@ -39,6 +42,16 @@ final class AccessReconciler implements Protection, AutoCloseable {
         this.onRepair = onRepair;
     }
 
+    /** Sets who knows the instances on this host. Each pass asks it. */
+    void followInstances(Supplier<List<Instance>> running) {
+        instances = running;
+    }
+
+    /** The policy of the last pass. Any thread. */
+    AccessPolicy policy() {
+        return policy;
+    }
+
     /** From now on, plans have the peers. The earlier pass, which creates the tunnel, knows none. */
     void start() {
         started = true;
@@ -56,11 +69,15 @@ final class AccessReconciler implements Protection, AutoCloseable {
             inPlace = false;
             repairPending = true;
         }
+        AccessPolicy before = policy;
+        policy = before.with(instances.get());
+        boolean moved = !policy.forKernel().equals(before.forKernel());
+        settled = moved ? null : settled;
         if (!inPlace && admitted == null && !installed.kept().routes().isEmpty()) {
             // The sets of the previous run belong to its routes, and their traffic goes on.
             inPlace = table.widenSelection(AccessLayout.of(policy, Map.of()));
         }
-        if (!inPlace) {
+        if (!inPlace || (moved && admitted != null)) {
             write(admitted == null ? Map.of() : admitted);
         }
         if (repairPending) {

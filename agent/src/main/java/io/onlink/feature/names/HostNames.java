@@ -85,7 +85,11 @@ public final class HostNames implements Subsystem {
 
     /** The files that an agent writes into this run directory. */
     public static List<Path> files(Path runDir) {
-        return List.of(runDir.resolve(FILE), runDir.resolve(RootRequest.FILE));
+        return List.of(
+                runDir.resolve(FILE),
+                runDir.resolve(RootRequest.FILE),
+                runDir.resolve(ServicesFile.NAME),
+                runDir.resolve(ServicesFile.REQUEST));
     }
 
     private void update() {

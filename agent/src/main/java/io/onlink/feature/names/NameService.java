@@ -59,6 +59,7 @@ public final class NameService implements Subsystem {
     private final Config config;
     private final Peer self;
     private final Supplier<List<PathStatus>> paths;
+    private final Supplier<String> services;
     private final ProblemLog problems;
     private final AtomicReference<@Nullable ReconcileResult> news = new AtomicReference<>();
     private volatile @Nullable ResolverFiles wanted;
@@ -66,10 +67,14 @@ public final class NameService implements Subsystem {
     // Used only by the job's thread.
     private ResolverFiles files = ResolverFiles.NONE;
     private ContainerBridges bridges = ContainerBridges.NONE;
+    private String instances = "";
+    private boolean instancesAreNew;
     private final RootRequest request;
 
-    /** The arguments are those of {@link HostNames}. */
-    public NameService(Config config, Peer self, Supplier<List<PathStatus>> paths, History history) {
+    /** {@code services} gives further lines in the format of hosts(5). The other arguments are those of {@link HostNames}. */
+    public NameService(
+            Config config, Peer self, Supplier<List<PathStatus>> paths, Supplier<String> services, History history) {
+        this.services = services;
         this.config = config;
         this.self = self;
         this.paths = paths;
@@ -109,8 +114,11 @@ public final class NameService implements Subsystem {
             if (!applied) {
                 request.send();
             }
+            // In a busy mesh, each check may find new instances. That is no sign of a fault.
+            boolean copied = config.dns() && (ServicesFile.offer(config.runDir(), instances) || instancesAreNew);
+            instancesAreNew = false;
             problems.update(
-                    request.isLate(!config.dns() || (applied && isListening()))
+                    request.isLate(!config.dns() || (applied && copied && isListening()))
                             ? List.of(ResolverHost.portLeft().orElse(NOT_RUNNING))
                             : List.of());
         } catch (KernelException e) {
@@ -124,13 +132,17 @@ public final class NameService implements Subsystem {
     private void prepare() throws KernelException {
         ReconcileResult result = news.getAndSet(null);
         if (result != null) {
+            String before = instances;
+            instances = services.get();
+            instancesAreNew = !instances.equals(before);
             List<Peer> peers = result.view().peers();
             files = ResolverFiles.of(
-                    self,
-                    Network.of(config, self.subnets(), result.workloadMtu()),
-                    config.tunnel(),
-                    peers,
-                    HostNames.lines(self, peers, paths));
+                            self,
+                            Network.of(config, self.subnets(), result.workloadMtu()),
+                            config.tunnel(),
+                            peers,
+                            HostNames.lines(self, peers, paths))
+                    .with(ReverseZones.of(config, self, result.plan().unreachable()));
             bridges = BridgePort.containerBridges(
                     result.dump().links(),
                     config.bridge().orElse(""),

@@ -21,10 +21,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -60,8 +60,8 @@ public record ResolverFiles(String settings, String hosts, String servers) {
     private static final String SETTING = String.join(
             "|",
             "bind-interfaces|local=/onlink/|cache-size=0|no-hosts|dhcp-authoritative|dhcp-fqdn",
-            "strict-order|dhcp-ignore-clid|# host [0-9a-f-]+",
-            "addn-hosts=/run/onlink-dns/names|servers-file=/run/onlink-dns/servers|dhcp-leasefile=/var/lib/onlink-dns/leases",
+            "strict-order|dhcp-ignore-clid|# host [0-9a-f-]+|local=/[0-9a-f.]*(in-addr|ip6)\\.arpa/",
+            "addn-hosts=/run/onlink-dns/(names|services)|servers-file=/run/onlink-dns/servers|dhcp-leasefile=/var/lib/onlink-dns/leases",
             "domain=[\\w.-]+\\.onlink|(bridge-interface|shared-network|no-dhcp-interface)=[\\w.-]+,[\\w.*-]+",
             "(listen-address=|dhcp-range=|dhcp-option=option:(router|dns-server)|dhcp-option-force=option:mtu)[0-9.,]+m?");
 
@@ -93,15 +93,37 @@ public record ResolverFiles(String settings, String hosts, String servers) {
                 servers.add("server=/" + name + "/\n");
             } else {
                 hosts.append(line).append('\n');
-                Optional.ofNullable(withServers.get(name))
-                        .filter(host -> !host.equals(self))
-                        .flatMap(host -> Family.IPV4.among(host.subnets()).stream()
-                                .filter(subnet -> subnet.contains(Ip.parse(words[0])))
-                                .findFirst())
-                        .ifPresent(subnet -> servers.add("server=/" + name + "/" + subnet.tunnelAddress() + "\n"));
+                Peer host = withServers.get(name);
+                if (host != null && !host.equals(self)) {
+                    servers.addAll(forwarding(host, Ip.parse(words[0])));
+                }
             }
         }
+        // A host opens its connections with the address of its tunnel.
+        String source = tunnel.toLowerCase(Locale.ROOT) + "." + domain(self);
+        network.pools().stream()
+                .filter(any -> DNS_NAME.matcher(source).matches())
+                .forEach(pool -> hosts.append(pool.tunnelAddress() + " " + source + "\n"));
         return new ResolverFiles(settings(domain(self), network, tunnel), hosts.toString(), String.join("", servers));
+    }
+
+    /** The lines that send the lookups of a peer's names and addresses to its server, if this is the IPv4 address of that peer. */
+    private static List<String> forwarding(Peer host, Ip address) {
+        return Family.IPV4.among(host.subnets()).stream()
+                .filter(subnet -> subnet.contains(address))
+                .map(Prefix::tunnelAddress)
+                .flatMap(server -> Stream.concat(
+                        Stream.of("server=/" + domain(host) + "/" + server + "\n"),
+                        host.subnets().stream().map(subnet -> "rev-server=" + subnet + "," + server + "\n")))
+                .toList();
+    }
+
+    /** The same files with zones whose lookups stay in the mesh. */
+    ResolverFiles with(List<String> zones) {
+        return new ResolverFiles(
+                settings + zones.stream().map(zone -> "local=/" + zone + "/\n").collect(Collectors.joining()),
+                hosts,
+                servers);
     }
 
     static String domain(Peer host) {
@@ -128,6 +150,7 @@ public record ResolverFiles(String settings, String hosts, String servers) {
                 no-hosts
                 strict-order
                 addn-hosts=%4$s/names
+                addn-hosts=%4$s/services
                 servers-file=%4$s/servers
                 """.formatted(Network.RESOLVER, pool.tunnelAddress(), domain, DIRECTORY)
                 + network.forGuests(pool)
@@ -210,7 +233,9 @@ public record ResolverFiles(String settings, String hosts, String servers) {
         return new ResolverFiles(
                 checked(files.text("settings"), SETTING),
                 checked(files.text("hosts"), "[0-9a-f.:]+ [\\w.-]+\\.onlink"),
-                checked(files.text("servers"), "server=/[\\w.-]+\\.onlink/[0-9.]*"));
+                checked(
+                        files.text("servers"),
+                        "server=/[\\w.-]+\\.onlink/[0-9.]*|rev-server=[0-9a-f.:]+/[0-9]+,[0-9.]+"));
     }
 
     private static String checked(String text, String form) {

@@ -7,16 +7,19 @@ import static io.onlink.feature.access.Policies.plan;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.inet.Ip;
 import io.onlink.control.Statuses;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.linux.Namespace;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.Scrapes;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -60,11 +63,11 @@ class AccessControlTest {
         Namespace.inside(() -> {
             try (AccessControl access = started(Statuses.history());
                     Outside outside = new Outside("mesh0")) {
-                pass(access.protection(), plan(PEERS));
+                pass(access.protection(List::of), plan(PEERS));
                 report(access, true);
                 assertThat(Statuses.text(access)).contains("enforce; rules for this host: 3\n");
                 run("nft delete table inet onlink-access");
-                pass(access.protection(), plan(PEERS));
+                pass(access.protection(List::of), plan(PEERS));
                 assertThat(outside.passes("10.42.2.2 10.42.1.2 tcp/80")).isTrue();
                 assertThat(outside.passes("10.42.5.2 10.42.1.2 tcp/80")).isFalse();
                 assertThat(Statuses.text(access)).contains("other programs: 1\n");
@@ -78,6 +81,37 @@ class AccessControlTest {
                                 "onlink_access_denied_packets_total 1.0",
                                 "onlink_access_rule_hosts{rule=\"web-*:tcp/80\"} 2.0",
                                 "onlink_access_rule_hosts{rule=\"10.42.4.0/23:icmp\"} 2.0");
+            }
+        });
+    }
+
+    @Test
+    void ruleFollowsItsServiceAndClosesTheOldAddress() throws Exception {
+        Namespace.inside(() -> {
+            try (AccessControl access = AccessControl.of(
+                                    config("allow=web-*:tcp/80@db.onlink"), Policies.SUBNETS, true, Statuses.history())
+                            .orElseThrow();
+                    Outside outside = new Outside("mesh0")) {
+                access.start(null, null);
+                for (int place : List.of(0, 2, 3, 0)) {
+                    List<Instance> running = IntStream.of(2, 3)
+                            .mapToObj(end -> new Instance(
+                                    end == place ? "db" : "other",
+                                    List.of(Ip.parse("10.42.1." + end), Ip.parse("fd42:1::" + end))))
+                            .toList();
+                    pass(access.protection(() -> running), plan(PEERS));
+
+                    for (int end : List.of(2, 3)) {
+                        assertThat(outside.passes("10.42.2.2 10.42.1." + end + " tcp/80"))
+                                .isEqualTo(end == place);
+                        assertThat(outside.passes("fd42:2::2 fd42:1::" + end + " tcp/80"))
+                                .isEqualTo(end == place);
+                        assertThat(outside.passes("10.42.5.2 10.42.1." + end + " tcp/80"))
+                                .isFalse();
+                    }
+                }
+                report(access, true);
+                assertThat(problems(access)).contains("allow+=guest:tcp/80@other.onlink");
             }
         });
     }

@@ -7,6 +7,8 @@ import static io.onlink.feature.access.Policies.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.ConfigException;
+import io.onlink.base.inet.Ip;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import java.util.List;
@@ -83,5 +85,15 @@ class AccessNotesTest {
                 .asString()
                 .contains("grants")
                 .doesNotContain("require");
+    }
+
+    @Test
+    void refusedOfferOpensNothing() throws Exception {
+        AccessPolicy policy = policy("authority=/a grant=/g allow=ops:all@db.onlink,ops:all@ca.onlink")
+                .with(List.of(
+                        new Instance("db", List.of(Ip.parse("10.42.1.2"))),
+                        new Instance("ca", List.of(Ip.parse("10.42.1.3")))));
+
+        assertThat(policy.forKernel()).hasToString("[ops:all@10.42.1.2/32]");
     }
 }

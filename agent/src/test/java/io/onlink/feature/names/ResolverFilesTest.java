@@ -2,11 +2,14 @@ package io.onlink.feature.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.feature.access.Policies;
 import io.onlink.feature.workload.Network;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scenario dns gives such files to a real dnsmasq. */
@@ -39,8 +43,10 @@ class ResolverFilesTest {
         ResolverFiles files = files(host("b", 2, true), host("c", 3, false));
 
         assertThat(files.hosts().lines())
-                .containsExactly("10.0.1.1 a.onlink", "10.0.2.1 b.onlink", "10.0.3.0 c.onlink");
-        assertThat(files.servers().lines()).containsExactly("server=/b.onlink/10.0.2.0");
+                .containsExactly(
+                        "10.0.1.1 a.onlink", "10.0.2.1 b.onlink", "10.0.3.0 c.onlink", "10.0.1.0 tunl0.a.onlink");
+        assertThat(files.servers().lines())
+                .containsExactly("server=/b.onlink/10.0.2.0", "rev-server=10.0.2.0/24,10.0.2.0");
         assertThat(ResolverFiles.parse(files.json())).isEqualTo(files);
     }
 
@@ -72,5 +78,21 @@ class ResolverFilesTest {
         ResolverFiles before = files(Arrays.copyOf(peers, 5000));
 
         assertThat(files(peers).stamp()).startsWith(before.settingsStamp()).isNotEqualTo(before.stamp());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | 10.42.0.0/15,fd42::/15  | 42.10.in-addr.arpa 43.10.in-addr.arpa 2.4.d.f.ip6.arpa 3.4.d.f.ip6.arpa
+            false | 10.0.0.0/8,fd42::/16    | 1.42.10.in-addr.arpa
+            """)
+    void reverseLookupsStayInTheMeshOnlyForItsOwnAddresses(boolean exclusive, String overlay, String zones)
+            throws ConfigException {
+        Config config = Policies.config("overlay-cidr=" + overlay);
+        List<String> found = ReverseZones.of(
+                config, Policies.peer("a", 1, "10.42.1.0/24"), exclusive ? config.overlay() : List.of());
+
+        assertThat(found).containsExactly(zones.split(" ", -1));
+        assertThat(ResolverFiles.parse(files().with(found).json()).settings())
+                .contains("local=/" + found.get(0) + "/\n");
     }
 }
