@@ -197,8 +197,11 @@ final class CommandTable {
                         Ends with exit status 1 if the peer answers no probe. The probes are small; the MTU is the one that the agent has measured.
                         $ onlink ping b
                         $ onlink ping -c 1 b"""),
+                new Command("services", SEE, PAGE, AgentCommands::services, """
+                        List the services with their instances and hosts.
+                        $ onlink services --json"""),
                 new Command("ip", SEE, with(PLACE, Options.OWNER), PingCommands::ip, """
-                        Print the address of this host or of a peer in the mesh.
+                        Print the address of a host, workload or service in the mesh.
                         $ onlink ip
                         $ ssh "$(onlink ip b)" uptime"""),
                 new Command("explain", SEE, with(PAGE, Options.ADDRESS, Options.FROM), AgentCommands::explain, """

@@ -26,6 +26,7 @@ import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SeedReport;
 import io.onlink.feature.rotation.Rotations;
+import io.onlink.feature.services.Services;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.WorkloadPage;
 import io.onlink.feature.workload.Workloads;
@@ -171,6 +172,7 @@ public final class ControlApi implements AutoCloseable {
                         paths("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
                         paths("/v1/paths.tty", status -> Response.lines(200, StatusTable.paths(status))),
                         paths("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
+                        ServicesPage.endpoints(() -> subsystems.find(Services.class)),
                         MeshApi.endpoints(() -> subsystems.find(MeshApi.class)),
                         new KeysApi(() -> subsystems.find(Rotations.class)).endpoints())
                 .flatMap(List::stream)

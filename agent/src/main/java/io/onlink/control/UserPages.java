@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The pages that every local user may read: those of {@code status}, {@code members}, {@code paths}, {@code ping} and {@code ip}. */
+/** The pages that every local user may read: those of {@code status}, {@code members}, {@code paths}, {@code services}, {@code ping} and {@code ip}. */
 public final class UserPages {
     /** As with {@link Endpoint#path}, a final slash stands for all pages below it. */
     private static final Set<String> LOCAL = Set.of(
@@ -23,6 +23,8 @@ public final class UserPages {
             "/v1/watch/",
             "/v1/check",
             "/v1/ip/",
+            "/v1/services",
+            "/v1/services.json",
             "/v1/paths",
             "/v1/paths.tty",
             "/v1/paths.json",

@@ -573,9 +573,9 @@ class OnlinkCommandTest {
 
     @Test
     void explainTakesANumberAsAName() throws Exception {
-        try (OneAnswer agent = new OneAnswer(directory, answers("200", "page"))) {
+        try (OneAnswer agent = new OneAnswer(directory, answers("404 200", "page"))) {
             assertThat(run("explain", "101", "--run-dir=" + directory)).isZero();
-            assertThat(agent.pages()).containsExactly("/v1/explain/101");
+            assertThat(agent.pages()).containsExactly("/v1/services.json", "/v1/explain/101");
         }
     }
 }

@@ -55,7 +55,7 @@ class ControlApiTest {
     }
 
     @Test
-    void usersGetOnlyThePagesOfFiveCommands(@TempDir Path run) throws Exception {
+    void usersGetOnlyThePagesOfSixCommands(@TempDir Path run) throws Exception {
         Config config =
                 FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--http=off", "--run-dir=" + run), Map.of());
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
@@ -72,7 +72,7 @@ class ControlApiTest {
                             .strip()
                             .split("Available: ", 2)[1]
                             .split(", "))
-                    .allMatch(page -> page.matches("GET /v1/(status|table|watch|check|members|paths|ping|ip)\\b.*"));
+                    .allMatch(page -> page.matches("GET /v1/(status|table|watch|check|members|services|paths|ping|ip)\\b.*"));
         }
     }
 }

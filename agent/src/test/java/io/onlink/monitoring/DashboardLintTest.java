@@ -313,7 +313,7 @@ class DashboardLintTest {
             return Stream.of(legend);
         }
         return Promql.labelValues(series, label.group(1)).stream()
-                .filter(value -> !label.group(1).matches("node|peer|address|rule"))
+                .filter(value -> !label.group(1).matches("node|peer|address|rule|name"))
                 .flatMap(value -> expanded(legend.replace(label.group(), value), series));
     }
 

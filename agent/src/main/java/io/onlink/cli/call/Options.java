@@ -26,14 +26,15 @@ public final class Options {
     public static final Option PINGED = required("", "NAME", "The name or node IP of a peer.");
     public static final Option COUNT =
             optional("-c", "COUNT", "How many probes to send, one each second.\nDefault: 3.");
-    public static final Option OWNER = optional("", "NAME", "The name or node IP of a peer.\nDefault: this host.");
+    public static final Option OWNER = optional(
+            "", "NAME", "The name or node IP of a peer, or the name of a workload or service.\nDefault: this host.");
     public static final Option OUTPUT = required("", "DIR", "The directory to write; it is created if necessary.");
     public static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
     public static final Option YES = optional("--yes", "", "Do not ask.");
     public static final Option ADDRESS = required(
             "",
             "ADDRESS",
-            "An IPv4 or IPv6 address, or the name of a host. With --from, a port follows: ADDRESS:5432, ADDRESS:udp/53 or ADDRESS:icmp.");
+            "An IPv4 or IPv6 address, or the name of a host, workload or service. With --from, a port follows: ADDRESS:5432, ADDRESS:udp/53 or ADDRESS:icmp.");
     public static final Option FROM = optional("--from", "NAME", "The host or the address that opens the connection.");
     public static final Option RUNTIME = required(
             "",

@@ -6,6 +6,7 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.error.Privileges;
+import io.onlink.base.http.Tree;
 import io.onlink.base.inet.Ip;
 import io.onlink.cli.client.ControlClient.Reply;
 import io.onlink.control.UserPages;
@@ -13,6 +14,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
 import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.services.Listing;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkFiles;
@@ -138,6 +140,30 @@ public final class AgentClient {
     public Ip address(Optional<NodeName> host) throws ExitException {
         return parse(
                 accepted(get("/v1/ip/" + host.map(NodeName::text).orElse(""))).strip(), Ip::parse);
+    }
+
+    public Printout services(Printout.Style style) throws ExitException {
+        return page("/v1/services" + style.ending);
+    }
+
+    /** Whether a running agent knows a host by this word. */
+    public boolean knowsHost(String word) {
+        return word.matches("[\\w.-]{1,63}")
+                && tryGet("/v1/ip/" + word, page -> page).isPresent();
+    }
+
+    /** The first address of each instance to which the name of a service leads. This host's instances come first. */
+    public List<Ip> instances(String service) {
+        return tryGet(
+                        "/v1/services.json",
+                        page -> Tree.parse(page.getBytes(StandardCharsets.UTF_8)).list("services").stream()
+                                .filter(one -> one.text("name").equals(service))
+                                .flatMap(one -> one.list("instances").stream())
+                                .filter(one -> one.text("state").equals(Listing.State.OK.label()))
+                                .flatMap(one -> one.list("addresses").stream().limit(1))
+                                .map(address -> Ip.parse(String.valueOf(address.value())))
+                                .toList())
+                .orElse(List.of());
     }
 
     public List<Problem> problems() {

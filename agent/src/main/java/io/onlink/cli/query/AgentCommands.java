@@ -92,13 +92,19 @@ public final class AgentCommands {
     public static int explain(Invocation call) throws ConfigException, ExitException {
         String word = call.value(Options.ADDRESS, "");
         if (!call.values(Options.FROM).isEmpty()) {
-            return show(call, AgentLookup.find(call).explainAccess(word, call.value(Options.FROM, ""), style(call)));
+            WorkloadNames names = new WorkloadNames(AgentLookup.find(call));
+            return show(
+                    call,
+                    names.agent()
+                            .explainAccess(
+                                    names.withPort(word), names.first(call.value(Options.FROM, "")), style(call)));
         } else if (word.matches("([^:]+|\\[.*]):[^:]+")) {
             throw ExitException.config("explain: '" + Problem.printable(word)
                     + "' is not an address; with a port, name the sender: --from NAME");
         }
         try {
-            return show(call, AgentLookup.find(call).explain(word, style(call)));
+            AgentClient agent = AgentLookup.find(call);
+            return show(call, agent.explain(new WorkloadNames(agent).first(word), style(call)));
         } catch (IllegalArgumentException e) {
             throw ExitException.config("explain: " + e.getMessage());
         } catch (ExitException e) {
@@ -127,6 +133,10 @@ public final class AgentCommands {
 
     public static int members(Invocation call) throws ConfigException, ExitException {
         return show(call, AgentLookup.find(call).members(style(call)));
+    }
+
+    public static int services(Invocation call) throws ConfigException, ExitException {
+        return show(call, AgentLookup.find(call).services(style(call)));
     }
 
     public static int history(Invocation call) throws ConfigException, ExitException {

@@ -8,30 +8,18 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.Network;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /** The lookups of {@code onlink doctor}. dnsmasq can run with the right files and still give no answer, and the host may not ask it. */
 final class Lookups {
-    private static final int NO_ANSWER = -1;
 
     // RFC 1035 section 4.1.1.
     private static final int NO_ERROR = 0;
     private static final int NAME_ERROR = 3;
-
-    /** dnsmasq takes a query for a retry only after two seconds, and then asks its next server. */
-    private static final int WAIT_MILLIS = 3000;
 
     private Lookups() {}
 
@@ -72,21 +60,7 @@ final class Lookups {
         return code == NO_ERROR || code == NAME_ERROR;
     }
 
-    /** The response code for the IPv4 address of a name; the empty name is the root. Java's own lookups cannot choose their server. */
     private static int ask(String server, String name, int tries) {
-        ByteBuffer query = ByteBuffer.allocate(512).put(HexFormat.of().parseHex("511401000001000000000000"));
-        for (String label : name.isEmpty() ? new String[0] : name.split("\\.", -1)) {
-            query.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
-        }
-        query.put(HexFormat.of().parseHex("0000010001"));
-        try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(InetAddress.getByName(server), 53);
-            socket.setSoTimeout(WAIT_MILLIS);
-            socket.send(new DatagramPacket(query.array(), query.position()));
-            socket.receive(new DatagramPacket(query.array(), query.capacity()));
-            return query.get(3) & 0xf;
-        } catch (IOException | UncheckedIOException e) {
-            return tries > 1 ? ask(server, name, tries - 1) : NO_ANSWER;
-        }
+        return DnsAnswer.ask(server, name, tries).code();
     }
 }

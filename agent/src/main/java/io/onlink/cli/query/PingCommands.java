@@ -2,12 +2,14 @@ package io.onlink.cli.query;
 
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ip;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -40,7 +42,10 @@ public final class PingCommands {
     }
 
     public static int ip(Invocation call) throws ConfigException, ExitException {
-        call.out().println(AgentLookup.find(call).address(AgentCommands.name(call, Options.OWNER)));
+        AgentClient agent = AgentLookup.find(call);
+        List<Ip> instances = new WorkloadNames(agent).addresses(call.value(Options.OWNER, ""));
+        (instances.isEmpty() ? List.of(agent.address(AgentCommands.name(call, Options.OWNER))) : instances)
+                .forEach(call.out()::println);
         return call.written(0);
     }
 }

@@ -1,0 +1,57 @@
+package io.onlink.cli.query;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * What a name server says about the IPv4 addresses of a name (RFC 1035 section 4.1). Java's own lookups cannot choose their server.
+ *
+ * @param code the response code, or -1 without a valid answer
+ */
+record DnsAnswer(int code, List<Ip> addresses) {
+    /** dnsmasq takes a query for a retry only after two seconds, and then asks its next server. */
+    private static final int WAIT_MILLIS = 3000;
+
+    private static final int TYPE_A = 1;
+
+    /** The empty name is the root. */
+    static DnsAnswer ask(String server, String name, int tries) {
+        ByteBuffer message = ByteBuffer.allocate(512).put(HexFormat.of().parseHex("511401000001000000000000"));
+        for (String label : name.isEmpty() ? new String[0] : name.split("\\.", -1)) {
+            message.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
+        }
+        message.put(HexFormat.of().parseHex("0000010001"));
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(InetAddress.getByName(server), 53);
+            socket.setSoTimeout(WAIT_MILLIS);
+            socket.send(new DatagramPacket(message.array(), message.position()));
+            socket.receive(new DatagramPacket(message.array(), message.capacity()));
+            return new DnsAnswer(message.get(3) & 0xf, addresses(message));
+        } catch (IOException | UncheckedIOException | BufferUnderflowException e) {
+            return tries > 1 ? ask(server, name, tries - 1) : new DnsAnswer(-1, List.of());
+        }
+    }
+
+    /** The position is at the end of the question. dnsmasq writes the name of each record as a pointer to that question. */
+    private static List<Ip> addresses(ByteBuffer message) {
+        List<Ip> addresses = new ArrayList<>();
+        for (int left = message.getShort(6);
+                left > 0 && message.getShort() < 0 && message.getShort() == TYPE_A;
+                left--) {
+            long unusedClassTtlAndLength = message.getLong();
+            addresses.add(new Ipv4(message.getInt()));
+        }
+        return addresses;
+    }
+}
