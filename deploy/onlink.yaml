@@ -99,6 +99,14 @@ accept-keys: true
 # Containers then use the lower half. Needs dns and bridge.
 #dhcp: false
 
+# A service that a program on this host offers; at most 32. On hosts with dns, NAME.onlink then leads to this
+# host's address in the mesh.
+#service: [none]
+
+# With an authority, the hosts that may offer a service besides those named SERVICE-*: SERVICE@HOSTS, in which
+# * stands for any characters; at most 64.
+#service-hosts: [none]
+
 # A directory in which the agent maintains a CNI configuration for the bridge. Absolute path, or none. Needs
 # bridge.
 #cni: none
@@ -116,7 +124,8 @@ accept-keys: true
 #access: off
 
 # An access rule, FROM:PORT or FROM:PORT@TO; at most 64. FROM and TO are node names, in which * stands for any
-# characters, or prefixes. PORT is tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all. Needs access.
+# characters, or prefixes. TO can also be a service, such as db.onlink. PORT is tcp/N, udp/N, a range such as
+# tcp/8000-8099, icmp or all. Needs access.
 #allow: [none]
 
 # Whether all hosts are to have this host's access and allow. Invitations then carry both, and 'onlink

@@ -72,6 +72,9 @@ public final class PlayedMesh {
     Advertisement agent;
 
     private final Set<Feature> features;
+    /** So many peers offer a service each. */
+    static final int SERVICES = Integer.parseInt(System.getenv().getOrDefault("SERVICES", "0"));
+
     private final SharedView view = new SharedView();
     private final List<PlayedPeer> all = new ArrayList<>();
     private final List<PlayedPeer> live = new ArrayList<>();
@@ -307,6 +310,9 @@ public final class PlayedMesh {
         Set<Feature> features = EnumSet.of(
                 Feature.REPORTS, Feature.UDP, Feature.WIREGUARD, Feature.RELAYED, Feature.RELAYS, Feature.BRIDGE);
         features.addAll(List.of(more));
+        if (SERVICES > 0) {
+            features.add(Feature.DNS);
+        }
         return features;
     }
 }

@@ -21,6 +21,7 @@ import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
@@ -92,7 +93,15 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
                         GrantToken.NONE,
                         true,
                         Reservations.NONE),
-                new Capabilities(features, new Attachment(List.of(), 1480, 5115)));
+                new Capabilities(
+                        features,
+                        new Attachment(List.of(), 1480, 5115)
+                                .offering(
+                                        number < PlayedMesh.SERVICES
+                                                ? List.of(new Instance(
+                                                        "service-" + number,
+                                                        List.of(new Ipv4(SUBNETS + (number << 8) + 2))))
+                                                : List.of())));
         contact = new Contact(nodeIp, PORT, self.boot());
         EspSettings settings = new EspSettings(nodeIp, true, features, TEST_PORT, List.of(), List.of());
         keys = features.contains(Feature.ENCRYPT) ? new EspReconciler(settings, esp.kernel, this, mesh.random) : null;
