@@ -72,7 +72,8 @@ class ControlApiTest {
                             .strip()
                             .split("Available: ", 2)[1]
                             .split(", "))
-                    .allMatch(page -> page.matches("GET /v1/(status|table|watch|check|members|services|paths|ping|ip)\\b.*"));
+                    .allMatch(page ->
+                            page.matches("GET /v1/(status|table|watch|check|members|services|paths|ping|ip)\\b.*"));
         }
     }
 }
