@@ -805,7 +805,7 @@ class NewHostTest {
         String answer = mesh + Setting.KEY_FILE.key() + "=" + file("a/key") + "\n";
         out.reset();
         String ok = "HTTP/1.1 200 OK\r\n\r\n";
-        try (OneAnswer agent = new OneAnswer(file("a"), ok + answer, ok + "\n" + file("a/state"), ok)) {
+        try (OneAnswer agent = new OneAnswer(file("a"), ok + answer, ok + "\n" + file("a/state"), ok, ok, ok)) {
             int status = run("", "invite", "a", flags);
             assertThat(agent.request()).startsWith("GET /v1/mesh ");
             assertThat(status == 0).isEqualTo(out.size() > 0);
