@@ -76,9 +76,17 @@ public final class Reconciler {
         return this;
     }
 
-    /** See {@link UnreachableRoutes#departed}. */
+    /** Takes the hosts that lose their routes in the next pass. See {@link UnreachableRoutes#departed} and {@link DevicePlan#expelled}. */
     public void departed(Map<NodeName, Departure> hosts) {
         unreachable.departed(hosts);
+        if (hosts.values().stream().anyMatch(Departure::isExpulsion)) {
+            for (Hop hop : hops) {
+                Departure why = hosts.get(hop.peer().name());
+                if (why != null && why.isExpulsion()) {
+                    devicePlan.expelled(hop.peer().nodeIp());
+                }
+            }
+        }
     }
 
     /** When unused links, unused ports or stuck WireGuard peers need the next pass, in nanoseconds. */

@@ -11,6 +11,11 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
         return cause == Cause.NO_ANSWER || cause == Cause.EXPIRED;
     }
 
+    /** Whether the mesh does not trust the host any more. */
+    public boolean isExpulsion() {
+        return cause == Cause.EXPELLED || cause == Cause.REMOVED;
+    }
+
     /** The event that removed the peer. */
     public enum Cause {
         /** Its agent announced that it leaves. */

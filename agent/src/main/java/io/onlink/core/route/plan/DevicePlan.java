@@ -41,6 +41,9 @@ public final class DevicePlan {
     /** The links that the first pass has found and not wanted, and when their {@link #START_LINGER} ends. Null before the first pass. */
     private @Nullable Map<String, Long> inherited;
 
+    /** The node IPs whose links the next call of {@link #delete} does not keep. */
+    private final Set<Ipv4> expelled = new HashSet<>();
+
     /**
      * The links through which peers may still send, by name.
      *
@@ -107,6 +110,11 @@ public final class DevicePlan {
         return changes;
     }
 
+    /** The link to this node IP goes without {@link #LINGER}, because the host keeps its IPsec keys as long as its link exists. */
+    public void expelled(Ipv4 nodeIp) {
+        expelled.add(nodeIp);
+    }
+
     /**
      * The changes that delete unused links after {@link #LINGER}, or at once if a wanted link needs their endpoints.
      *
@@ -128,7 +136,8 @@ public final class DevicePlan {
         peers.forEach(change -> unused.put(change, LINGER));
         Set<Integer> usedPorts = new HashSet<>(ports(wanted));
         for (Device device : dump.devices()) {
-            if (!wantedNames.getOrDefault(device.endpoints(), device.name()).equals(device.name())) {
+            if (!wantedNames.getOrDefault(device.endpoints(), device.name()).equals(device.name())
+                    || (expelled.contains(device.remote()) && !used.contains(device.name()))) {
                 unused.put(new Change.DeleteLink(device.name()), Duration.ZERO);
             } else if (!used.contains(device.name())) {
                 long rest = use.all.contains(device.name()) ? inherited.getOrDefault(device.name(), now) - now : 0;
@@ -137,6 +146,7 @@ public final class DevicePlan {
                 usedPorts.add(device.udpPort());
             }
         }
+        expelled.clear();
         dump.udpPorts().stream()
                 .filter(port -> !usedPorts.contains(port))
                 .forEach(port -> unused.put(new Change.SetUdpPort(port, false), PORT_LINGER));

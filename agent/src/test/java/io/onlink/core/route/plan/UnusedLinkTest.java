@@ -10,6 +10,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.FakeKernel;
 import io.onlink.core.route.Reconciler;
 import io.onlink.feature.carrier.LocalHost;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Host a gives up its link to b. The kernel of b sends through that link until the agent of b notices it. */
@@ -90,6 +92,16 @@ class UnusedLinkTest implements PathFacts {
         peers = silent ? List.of() : peers;
         assertThat(existsAt(4000)).isTrue();
         assertThat(existsAt(4010)).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXPELLED", "REMOVED"})
+    void linkOfAnExpelledHostGoesWithItsRoutes(Departure.Cause cause) throws Exception {
+        silent = true;
+        startWithOldLink("ipip", "require");
+        reconciler.departed(Map.of(peers.get(0).name(), new Departure(cause, 0)));
+        peers = List.of();
+        assertThat(existsAt(18)).isFalse();
     }
 
     @ParameterizedTest
