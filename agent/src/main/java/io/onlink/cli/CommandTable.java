@@ -331,6 +331,9 @@ final class CommandTable {
                         Create the bridge, the access rules and the masquerading. The service runs it at boot.
                         Guests can then attach to the bridge. They reach the outside as in the last run of the agent.
                         $ onlink bridge"""),
+                new Command("containers", Help.FOR_UNITS, List.of(), HostCommands::containers, """
+                        Let new networks of Docker and Podman pass the filters. The service runs it while the agent is stopped.
+                        $ onlink containers"""),
                 new Command("kubernetes", Help.FOR_UNITS, List.of(), HostCommands::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.
                         Creates the mesh key of a new cluster, and writes subnet and pod network to kubernetes.yaml in the state directory. \

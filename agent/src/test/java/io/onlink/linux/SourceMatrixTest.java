@@ -32,7 +32,7 @@ class SourceMatrixTest {
             List.of(new OwnSources.Card("wlan0", Prefix.parse("192.168.75.0/24"))),
             List.of(Prefix.parse("10.42.0.0/16")),
             List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("fd42:1::/64")),
-            new ContainerBridges(List.of("docker0"), List.of("br-ex")));
+            new ContainerBridges(List.of("br-1a"), List.of("podman0")));
 
     private static final String NETWORK = """
             address add 192.0.2.1/24 dev eth0
@@ -48,7 +48,7 @@ class SourceMatrixTest {
             route add 10.42.3.0/24 via 192.0.2.3
             """;
 
-    /** The link on which a packet arrives, its source, its destination, and whether the host forwards it. The new bridge br-1a may only reply. */
+    /** The link on which a packet arrives, its source, its destination, and whether the host forwards it. The agent has not seen br-ex and docker0. */
     private static final String PACKETS = """
             eth0  10.42.1.9     10.43.2.2    drops
             eth0  fd42:1::9     fd42:2::2    drops
@@ -57,7 +57,7 @@ class SourceMatrixTest {
             wlan0 10.42.1.9     10.43.2.2    drops
             eth1  10.42.1.9     10.42.3.2    drops
             eth0  10.42.1.9     192.0.2.1    drops
-            br-1a 10.42.1.8     10.43.2.2    drops
+            br-ex 10.42.1.8     10.43.2.2    drops
             mesh0 10.43.2.2     10.42.1.8    forwards
             br-ex 10.42.1.8     10.43.2.2    drops
             br-1a 10.42.1.8     10.43.2.2    forwards

@@ -128,12 +128,11 @@ class WorkloadEdgeTest {
                     link add veth1234567 master docker0 type veth
                     link add shop type bridge
                     link add br-lan type bridge
-                    link add br-100 type bridge
                     link add br-dmz type bridge
                     tuntap add card mode tap
                     link set card master br-dmz
-                    link add br-ex up type bridge
-                    address add 192.0.2.1/24 dev br-ex
+                    link add podman0 up type bridge
+                    address add 192.0.2.1/24 dev podman0
                     route add default via 192.0.2.254
                     """);
             store("containers shop", "containers br-dmz");
@@ -154,14 +153,12 @@ class WorkloadEdgeTest {
                 --overlay-cidr=fd42::/48
                 containers docker0
                 containers shop
-                machines br-100
-                machines br-dmz
-                machines br-ex
+                machines podman0
                 """);
     }
 
     @ParameterizedTest
-    @CsvSource({"shop, 1", "br-0123456789ab, 1", "br-lan, 0", "br-ex, 0", "office, 0"})
+    @CsvSource({"shop, 1", "podman0, 1", "br-100, 0", "br-ex, 0", "office, 0"})
     void afterABootOnlyContainersReachTheNameServer(String name, int queries) throws Exception {
         Namespace.inside(() -> {
             feed(
@@ -179,9 +176,9 @@ class WorkloadEdgeTest {
                     Tun office = new Tun("office")) {
                 EarlyWorkloads.read(state).orElseThrow().restore();
                 try (Tun shop = new Tun("shop");
-                        Tun project = new Tun("br-0123456789ab");
-                        Tun lan = new Tun("br-lan")) {
-                    Map.of("br-ex", uplink, "office", office, "shop", shop, "br-0123456789ab", project, "br-lan", lan)
+                        Tun project = new Tun("podman0");
+                        Tun lan = new Tun("br-100")) {
+                    Map.of("br-ex", uplink, "office", office, "shop", shop, "podman0", project, "br-100", lan)
                             .get(name)
                             .inject(Packets.packet(
                                     "172.18.0.2",
@@ -191,6 +188,31 @@ class WorkloadEdgeTest {
                 }
             }
             assertThat(run("nft list table ip seen")).contains("packets " + queries + " ");
+        });
+    }
+
+    @Test
+    void newNetworkIsTrustedWithoutAnAgent() throws Exception {
+        Namespace.inside(() -> {
+            run("ip link del tunl1");
+            store();
+            EarlyWorkloads.read(state).orElseThrow().restore();
+            feed("ip -batch -", """
+                    link add br-e123456789ab type bridge
+                    link add br-ex type bridge
+                    link add br-0123456789ab type bridge
+                    tuntap add card mode tap
+                    link set card master br-0123456789ab
+                    link add podman0 type bridge
+                    tuntap add card2 mode tap
+                    link set card2 master podman0
+                    """);
+            EarlyWorkloads.followBridges();
+            assertThat(run("nft list chain inet onlink-dns containers")
+                            .lines()
+                            .map(String::strip)
+                            .filter(line -> line.startsWith("iifname")))
+                    .containsExactly("iifname \"docker0\" accept", "iifname \"br-e123456789ab\" accept");
         });
     }
 }

@@ -96,6 +96,12 @@ public final class HostCommands {
         return call.written(0);
     }
 
+    public static int containers(Invocation call) throws ConfigException, ExitException {
+        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
+        EarlyWorkloads.followBridges();
+        return 0;
+    }
+
     public static int names(Invocation call) throws ConfigException, ExitException {
         AgentClient agent = AgentLookup.find(call);
         Optional<ResolverFiles> dns = agent.resolverFiles();

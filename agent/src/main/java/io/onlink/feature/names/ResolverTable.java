@@ -11,6 +11,7 @@ import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.nft.ContainerChain;
 import io.onlink.linux.nft.DropLog;
 import io.onlink.linux.nft.NftChain;
 import io.onlink.linux.nft.NftExpression;
@@ -32,7 +33,6 @@ import java.util.stream.Stream;
 public final class ResolverTable {
     private static final NftChain INPUT = new NftChain("input", NftUapi.NF_INET_LOCAL_IN, 0);
     private static final String QUERY = "query";
-    private static final String CONTAINERS = "containers";
     private static final List<Outer> DNS = List.of(new Outer(17, 53), new Outer(6, 53));
 
     private ResolverTable() {}
@@ -56,14 +56,14 @@ public final class ResolverTable {
                 .map(prefix -> NftMatch.family(Family.IPV4).within(NftMatch.source(Family.IPV4, 0), prefix));
         Stream.concat(links, direct)
                 .forEach(match -> rules.add(new NftRule(QUERY, match.accept().steps())));
-        rules.add(new NftRule(QUERY, List.of(NftExpression.jump(CONTAINERS))));
+        rules.add(new NftRule(QUERY, List.of(NftExpression.jump(ContainerChain.NAME))));
         rules.add(new NftRule(QUERY, DropLog.add(Family.IPV4).steps()));
         rules.add(new NftRule(QUERY, List.of(NftExpression.DROP)));
-        Stream.concat(NftMatch.from(bridges.names(), NftExpression.ACCEPT), NftMatch.ANY.fromExpected(bridges))
-                .forEach(match -> rules.add(new NftRule(CONTAINERS, match.steps())));
+        rules.addAll(ContainerChain.rules(bridges));
         try (NetlinkConnection connection = OwnedTable.connect()) {
             OwnedTable.of(connection, TableNames.DNS)
-                    .ensure(new NftTable(List.of(INPUT), List.of(QUERY, CONTAINERS), DropLog.sets(), rules, Map.of()));
+                    .ensure(new NftTable(
+                            List.of(INPUT), List.of(QUERY, ContainerChain.NAME), DropLog.sets(), rules, Map.of()));
         }
     }
 }

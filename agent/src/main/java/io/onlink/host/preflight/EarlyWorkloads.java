@@ -27,6 +27,7 @@ import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
+import io.onlink.linux.nft.ContainerChain;
 import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.file.Files;
@@ -173,6 +174,26 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                     && !Family.IPV6.among(network.pools()).isEmpty()) {
                 EarlyBridge.apply(kernel, new Change.EnableIpv6Forwarding(network.bridge()));
             }
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
+    }
+
+    /**
+     * Lets the tables trust the bridges of containers that exist now. A running agent does that itself.
+     *
+     * @throws ExitException if the kernel refuses the change
+     */
+    public static void followBridges() throws ExitException {
+        try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
+            Dump dump = kernel.dump();
+            String own = dump.links().stream()
+                    .filter(link ->
+                            link.kind().equals("bridge") && !link.ownAddresses().isEmpty())
+                    .map(Link::name)
+                    .findFirst()
+                    .orElse("");
+            ContainerChain.update(BridgePort.containerBridges(dump.links(), own, dump.gateways()));
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }

@@ -86,12 +86,15 @@ public final class NftBatch {
                         + (long) set.getValue().size()
                                 * (set.getKey().kind() == NftSet.Kind.PLAIN ? PLAIN_BYTES : OBJECT_BYTES))
                 .sum();
-        long expressions =
-                content.rules().stream().mapToLong(rule -> rule.steps().size()).sum();
+        return sets + (long) content.chains().size() * OBJECT_BYTES + estimateBytes(content.rules());
+    }
+
+    /** Upper limit for the length of a transaction with these rules, in bytes. */
+    static long estimateBytes(List<NftRule> rules) {
         return FIXED_BYTES
-                + sets
-                + ((long) content.chains().size() + content.rules().size()) * OBJECT_BYTES
-                + expressions * EXPRESSION_BYTES;
+                + rules.stream()
+                        .mapToLong(rule -> OBJECT_BYTES + (long) rule.steps().size() * EXPRESSION_BYTES)
+                        .sum();
     }
 
     /** Upper limit for the length of {@link #refill}, in bytes. Other programs may have added long names. */

@@ -21,7 +21,6 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
     public static final NftExpression PROTOCOL = load(9, 1);
     public static final NftExpression SOURCE = load(12, 4);
     public static final NftExpression ACCEPT = verdict(NftUapi.NF_ACCEPT, "");
-    public static final NftExpression RETURN = verdict(NftUapi.NFT_RETURN, "");
     public static final NftExpression DROP = verdict(NftUapi.NF_DROP, "");
 
     private static final int IPV4_CHECKSUM_AT = 10;

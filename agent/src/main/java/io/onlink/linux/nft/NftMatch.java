@@ -13,7 +13,6 @@ import static io.onlink.linux.nft.NftExpression.lookup;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
-import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
@@ -47,14 +46,6 @@ public record NftMatch(List<NftExpression> steps) {
     public static Stream<NftMatch> from(List<String> links, NftExpression verdict) {
         return links.stream()
                 .map(link -> ANY.named(NftUapi.NFT_META_IIFNAME, link).then(verdict));
-    }
-
-    /** The last rules of a chain. They accept the packets that match this from the bridges that a runtime creates later. */
-    public Stream<NftMatch> fromExpected(ContainerBridges bridges) {
-        return Stream.concat(
-                from(bridges.except(), NftExpression.RETURN),
-                bridges.expected().stream()
-                        .map(link -> named(NftUapi.NFT_META_IIFNAME, link).accept()));
     }
 
     /** Packets that arrive on a link with this name or kind. */

@@ -10,8 +10,8 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.DropReason;
 import io.onlink.feature.guard.rules.OwnSources;
-import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Device;
+import io.onlink.linux.nft.ContainerChain;
 import io.onlink.linux.nft.DropLog;
 import io.onlink.linux.nft.NftChain;
 import io.onlink.linux.nft.NftExpression;
@@ -39,7 +39,6 @@ enum NftSourceLayout {
 
     private static final String BASE = "forwarded";
     private static final String WRONG_LINK = "wrong-link";
-    private static final String CONTAINERS = "containers";
     private static final String REFUSE = "refuse";
 
     private final int hook;
@@ -66,12 +65,9 @@ enum NftSourceLayout {
                             .named(NftUapi.NFT_META_IIFNAME, card.link())
                             .accept());
         }
-        own.subnets().forEach(subnet -> add.accept(WRONG_LINK, from(subnet).then(NftExpression.jump(CONTAINERS))));
-        NftMatch.from(own.bridges().names(), NftExpression.ACCEPT).forEach(match -> add.accept(CONTAINERS, match));
-        // These rules would turn connection tracking on, but a runtime has done that already.
-        if (own.bridges().names().stream().anyMatch(ContainerBridges::hasRuntimeName)) {
-            ANY.reply().fromExpected(own.bridges()).forEach(match -> add.accept(CONTAINERS, match));
-        }
+        own.subnets()
+                .forEach(subnet -> add.accept(WRONG_LINK, from(subnet).then(NftExpression.jump(ContainerChain.NAME))));
+        rules.addAll(ContainerChain.rules(own.bridges()));
         for (String link : List.of(tunnel, Device.PREFIX + "+")) {
             add.accept(WRONG_LINK, ANY.named(outputLink, link).then(goTo(REFUSE)));
         }
@@ -83,7 +79,7 @@ enum NftSourceLayout {
         add.accept(REFUSE, ANY.drop(spoofed));
         return new NftTable(
                 List.of(new NftChain(BASE, hook, NftLayout.PRIORITY_BEFORE_FILTER)),
-                List.of(WRONG_LINK, CONTAINERS, REFUSE),
+                List.of(WRONG_LINK, ContainerChain.NAME, REFUSE),
                 DropLog.sets(),
                 rules,
                 Map.of(spoofed, 0L));
