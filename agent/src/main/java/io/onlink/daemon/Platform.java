@@ -84,6 +84,7 @@ public interface Platform {
         History history = shared.history();
 
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
+        guard.fitTo(links.subnets(), startup.linux().dump());
         guard.onChange(shared.events()::kernelChanged);
         List<Protection> access = AccessControl.of(config, links.subnets(), guard.coversCarriers(), history)
                 .map(list::add)

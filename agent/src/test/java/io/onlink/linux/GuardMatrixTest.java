@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.DropReason;
 import io.onlink.feature.guard.nft.NftGuard;
 import io.onlink.feature.guard.rules.DroppedSource;
@@ -15,6 +16,7 @@ import io.onlink.feature.guard.rules.GuardChange;
 import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.guard.rules.GuardDiff;
 import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.GuardedHost;
 import io.onlink.feature.guard.rules.InstalledGuard;
 import java.time.Duration;
 import java.util.Arrays;
@@ -22,10 +24,13 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Sends twenty kinds of packets to host A. Hosts A, B and C form a mesh; host X does not belong to it.
@@ -67,10 +72,15 @@ class GuardMatrixTest {
                     """);
             try (NftGuard guard = NftGuard.open("tunl0");
                     Packets packets = new Packets("wire")) {
+                guard.fitTo(host(true));
                 guard.apply(new GuardChange.Rewrite(PEERS));
                 body.run(guard, packets);
             }
         });
+    }
+
+    private static GuardedHost host(boolean standIn) {
+        return new GuardedHost(Optional.of(Prefix.parse("10.42.1.0/24")), Optional.of("mybr0"), standIn);
     }
 
     private interface Body {
@@ -232,6 +242,7 @@ class GuardMatrixTest {
         Namespace.inside(() -> {
             try (Tun tunnel = new Tun("tunl0");
                     NftGuard guard = NftGuard.open("tunl0")) {
+                guard.fitTo(host(false));
                 guard.apply(new GuardChange.Rewrite(PEERS));
                 for (String name : List.of("tunl0", "old0")) {
                     // Before Linux 6.2 a link must be down to be renamed.
@@ -247,6 +258,18 @@ class GuardMatrixTest {
                             .containsEntry(DropReason.NESTED, times)
                             .containsEntry(DropReason.NOT_OURS, times);
                 }
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.42.1.5, 127.0.0.1, 0", "127.0.0.53, 10.42.1.1, 0", "10.42.1.5, 10.42.1.1, 1"})
+    void workloadsCannotUseLoopbackAddresses(String from, String to, int packets) throws Exception {
+        inside((guard, unused) -> {
+            try (Tun bridge = new Tun("mybr0")) {
+                Namespace.feed("nft -f -", "add rule ip behind c iifname mybr0 counter name in\n");
+                bridge.inject(packet(from, to, UDP, DATA));
+                assertThat(behind()).isEqualTo(packets);
             }
         });
     }
@@ -294,6 +317,7 @@ class GuardMatrixTest {
             assertThat(guard.droppedSources()).hasSize(1024);
             assertThat(dropped(guard)).isEqualTo(1503);
             try (NftGuard fresh = NftGuard.open("tunl0")) {
+                fresh.fitTo(host(true));
                 assertThat(fresh.read()).isEqualTo(InstalledGuard.intact(PEERS));
             }
         });

@@ -142,7 +142,7 @@ class SourceMatrixTest {
                 assertThat(guard.checkSources(SOURCES)).isTrue();
                 assertThat(guard.checkSources(SOURCES)).isFalse();
                 String saved = run("nft list ruleset");
-                assertThat(saved).contains("ip saddr 10.42.1.0/24 fib saddr . iif oif 0 goto wrong-link");
+                assertThat(saved).contains("== 0xa2a0100 meta nfproto ipv4 fib saddr . iif oif 0 goto wrong-link");
                 run("nft flush ruleset");
                 Namespace.feed("nft -f -", saved + "\n");
                 assertThat(run("nft list ruleset")).isEqualTo(saved);

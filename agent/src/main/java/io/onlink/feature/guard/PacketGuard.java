@@ -3,6 +3,7 @@ package io.onlink.feature.guard;
 import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.Membership;
@@ -21,7 +22,9 @@ import io.onlink.feature.guard.rules.Guard;
 import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.guard.rules.GuardReadings;
 import io.onlink.feature.guard.rules.GuardReconciler;
+import io.onlink.feature.guard.rules.GuardedHost;
 import io.onlink.feature.guard.rules.InstalledGuard;
+import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
@@ -133,6 +136,18 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                 "this kernel cannot filter tunnel packets (" + String.join("; ", problems) + "); run 'modprobe "
                         + modules
                         + "' and load any module named above, or use --guard off if your own firewall filters IPIP");
+    }
+
+    /** Adapts the rules to this host. Call it before the first pass. */
+    public void fitTo(List<Prefix> subnets, Dump dump) {
+        if (guard != null) {
+            guard.fitTo(new GuardedHost(
+                    Family.IPV4.among(subnets).stream().findFirst(),
+                    config.bridge().filter(any -> config.masquerade()),
+                    dump.link(config.tunnel())
+                            .filter(link -> !link.kind().equals("ipip"))
+                            .isPresent()));
+        }
     }
 
     /** Sets what is called when another program changes the filter. Before {@link #start}. */

@@ -24,7 +24,7 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
     public static final NftExpression DROP = verdict(NftUapi.NF_DROP, "");
 
     private static final int IPV4_CHECKSUM_AT = 10;
-    private static final int UDP_CHECKSUM_AT = 6;
+    public static final int UDP_CHECKSUM_AT = 6;
 
     private static byte[] inHostOrder(int value) {
         return ByteBuffer.allocate(Integer.BYTES)
@@ -104,6 +104,12 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
         return store(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, offset, Short.BYTES, UDP_CHECKSUM_AT, 0);
     }
 
+    /** Writes the first register to two bytes of the UDP header, and corrects no checksum. */
+    public static NftExpression storeUnchecked(int offset) {
+        return store(NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER, offset, Short.BYTES, 0, 0);
+    }
+
+    /** {@code checksumAt} is 0 for none. */
     private static NftExpression store(int base, int offset, int length, int checksumAt, int flags) {
         return new NftExpression(
                 "payload",
@@ -111,7 +117,7 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
                         .be32(NftUapi.NFTA_PAYLOAD_BASE, base)
                         .be32(NftUapi.NFTA_PAYLOAD_OFFSET, offset)
                         .be32(NftUapi.NFTA_PAYLOAD_LEN, length)
-                        .be32(NftUapi.NFTA_PAYLOAD_CSUM_TYPE, NftUapi.NFT_PAYLOAD_CSUM_INET)
+                        .be32(NftUapi.NFTA_PAYLOAD_CSUM_TYPE, checksumAt == 0 ? 0 : NftUapi.NFT_PAYLOAD_CSUM_INET)
                         .be32(NftUapi.NFTA_PAYLOAD_CSUM_OFFSET, checksumAt)
                         .be32(NftUapi.NFTA_PAYLOAD_CSUM_FLAGS, flags));
     }
@@ -158,16 +164,20 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
 
     /** Applies a mask, given in hexadecimal, to the first register. */
     public static NftExpression mask(String bytes) {
+        return mask(bytes, "00".repeat(bytes.length() / 2));
+    }
+
+    /** The same, and then inverts the bits of {@code xor}, which has the same length. */
+    public static NftExpression mask(String bytes, String xor) {
         byte[] bits = HexFormat.of().parseHex(bytes);
+        byte[] inverted = HexFormat.of().parseHex(xor);
         return new NftExpression(
                 "bitwise",
                 message -> message.be32(NftUapi.NFTA_BITWISE_SREG, NftUapi.NFT_REG_1)
                         .be32(NftUapi.NFTA_BITWISE_DREG, NftUapi.NFT_REG_1)
                         .be32(NftUapi.NFTA_BITWISE_LEN, bits.length)
                         .nest(NftUapi.NFTA_BITWISE_MASK, mask -> mask.bytes(NftUapi.NFTA_DATA_VALUE, bits))
-                        .nest(
-                                NftUapi.NFTA_BITWISE_XOR,
-                                xor -> xor.bytes(NftUapi.NFTA_DATA_VALUE, new byte[bits.length])));
+                        .nest(NftUapi.NFTA_BITWISE_XOR, data -> data.bytes(NftUapi.NFTA_DATA_VALUE, inverted)));
     }
 
     /** A mask for a number in host byte order. */

@@ -132,6 +132,11 @@ public record NftMatch(List<NftExpression> steps) {
         return then(count(counter), NftExpression.DROP);
     }
 
+    /** The packets that also match the other. */
+    public NftMatch and(NftMatch other) {
+        return then(other.steps.toArray(NftExpression[]::new));
+    }
+
     public NftMatch then(NftExpression... more) {
         List<NftExpression> all = new ArrayList<>(steps);
         all.addAll(List.of(more));

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
  * @param name name of the set
  * @param kind what its elements are
  * @param key the type of its keys
+ * @param capacity the maximum number of elements, or 0 for any. With a maximum, the kernel takes a faster hash table of a fixed size
  */
-public record NftSet(String name, Kind kind, Key key) {
+public record NftSet(String name, Kind kind, Key key, int capacity) {
     /** Lifetime of an element that a rule added. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -32,6 +33,10 @@ public record NftSet(String name, Kind kind, Key key) {
 
     public NftSet(String name, Kind kind) {
         this(name, kind, Key.IPV4);
+    }
+
+    public NftSet(String name, Kind kind, Key key) {
+        this(name, kind, key, kind == Kind.RECENT || kind == Kind.LOG ? MAX_DYNAMIC : 0);
     }
 
     /** Types of keys. */
@@ -96,11 +101,13 @@ public record NftSet(String name, Kind kind, Key key) {
         if (key == Key.LINK) {
             message.bytes(NftUapi.NFTA_SET_USERDATA, keyByteOrder(NftUapi.BYTEORDER_HOST_ENDIAN));
         }
+        if (capacity > 0) {
+            message.nest(NftUapi.NFTA_SET_DESC, desc -> desc.be32(NftUapi.NFTA_SET_DESC_SIZE, capacity));
+        }
         switch (kind) {
             case CHAINS -> message.be32(NftUapi.NFTA_SET_DATA_TYPE, NftUapi.NFT_DATA_VERDICT);
             case COUNTERS -> message.nest(NftUapi.NFTA_SET_EXPR, e -> e.text(NftUapi.NFTA_EXPR_NAME, "counter"));
             case RECENT, LOG -> {
-                message.nest(NftUapi.NFTA_SET_DESC, desc -> desc.be32(NftUapi.NFTA_SET_DESC_SIZE, MAX_DYNAMIC));
                 byte[] timeout = ByteBuffer.allocate(Long.BYTES)
                         .putLong((kind == Kind.LOG ? LOG_TIMEOUT : TIMEOUT).toMillis())
                         .array();
@@ -136,7 +143,7 @@ public record NftSet(String name, Kind kind, Key key) {
                 .array();
     }
 
-    /** Whether the kernel's set has the same flags, key length and counters. */
+    /** Whether the kernel's set has the same flags, key length and counters. Its capacity may differ. */
     boolean matches(AttributeReader attributes) throws NetlinkException {
         return attributes.findBe32(NftUapi.NFTA_SET_FLAGS, kind.flags) == kind.flags
                 && attributes.findBe32(NftUapi.NFTA_SET_KEY_LEN, key.bytes) == key.bytes

@@ -66,6 +66,7 @@ final class GuardBatch {
     void rewrite(NftLayout layout, GuardTable content) {
         batch.recreate(NftLayout.SETS, NftLayout.counters(GuardCounts.NONE));
         layout.chains().forEach(chain -> chain.write(batch.start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE)));
+        addChain(NftLayout.FROM_TUNNEL);
         layout.rules().forEach(batch::rule);
         SortedSet<Ipv4> peers = nodeIps(content.pairs());
         Map<Ipv4, List<Prefix>> prefixes = prefixes(content.pairs());
@@ -75,6 +76,13 @@ final class GuardBatch {
             batch.elements(NftUapi.NFT_MSG_NEWSETELEM, set, peers, NftElement::writeAddress);
         }
         batch.elements(NftUapi.NFT_MSG_NEWSETELEM, NftLayout.OWN, content.own(), NftElement::writePrefix);
+    }
+
+    /** Replaces the rules of the layout in an existing table. */
+    void renew(NftLayout layout) {
+        addChain(NftLayout.FROM_TUNNEL);
+        layout.chainNames().forEach(this::flush);
+        layout.rules().forEach(batch::rule);
     }
 
     /** Changes the peers' chains and the sets. Deletions come first, because a new element may overlap an old one. */
@@ -87,7 +95,7 @@ final class GuardBatch {
         SortedSet<Ipv4> added = minus(after, before);
         batch.elements(NftUapi.NFT_MSG_DELSETELEM, NftLayout.SENDERS, removed, GuardBatch::writeJump);
         for (Ipv4 peer : removed) {
-            flush(peer);
+            flush(NftLayout.chainOf(peer));
             batch.start(NftUapi.NFT_MSG_DELCHAIN, 0).text(NftUapi.NFTA_CHAIN_NAME, NftLayout.chainOf(peer));
         }
         Map<Ipv4, List<Prefix>> prefixes = prefixes(pairs);
@@ -96,7 +104,7 @@ final class GuardBatch {
             if (added.contains(peer)) {
                 addChain(peer, inner);
             } else {
-                flush(peer);
+                flush(NftLayout.chainOf(peer));
                 addPeerRule(peer, inner);
             }
         }
@@ -117,13 +125,18 @@ final class GuardBatch {
         return prefixes;
     }
 
-    /** Deletes all rules in a peer's chain. */
-    private void flush(Ipv4 peer) {
-        batch.start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, NftLayout.chainOf(peer));
+    /** Deletes all rules in a chain. */
+    private void flush(String chain) {
+        batch.start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, chain);
+    }
+
+    /** An existing chain stays as it is. */
+    private void addChain(String name) {
+        batch.start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE).text(NftUapi.NFTA_CHAIN_NAME, name);
     }
 
     private void addChain(Ipv4 peer, List<Prefix> prefixes) {
-        batch.start(NftUapi.NFT_MSG_NEWCHAIN, Uapi.NLM_F_CREATE).text(NftUapi.NFTA_CHAIN_NAME, NftLayout.chainOf(peer));
+        addChain(NftLayout.chainOf(peer));
         addPeerRule(peer, prefixes);
     }
 

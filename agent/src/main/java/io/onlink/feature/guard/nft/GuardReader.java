@@ -32,12 +32,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads the peers and the counters of the guard from one of its tables. */
 final class GuardReader {
     /**
-     * A peer's rule in the form of {@link NftRule#canonical}. nft writes a range as two comparisons or as one expression,
-     * depending on its version.
+     * A peer's rule in the form of {@link NftRule#canonical}. Releases before 0.6.0 write a range in place of a mask. nft
+     * reloads a range as two comparisons or as one expression, depending on its version.
      */
     private static final Pattern PEER_RULE =
             Pattern.compile(Pattern.quote(new NftRule("", NftLayout.LOAD_INNER_SOURCE).canonical())
-                    + "(?:(?<single>cmp\\{1=00000001, 3=\\{(?:1=(?<one>[0-9a-f]{8}))?\\}\\})"
+                    + "(?:(?<single>(?:bitwise\\{1=00000001, 2=00000001, 3=00000004, 4=\\{1=(?<mask>[0-9a-f]{8})\\}, 5=\\{\\}\\})?"
+                    + "cmp\\{1=00000001, 3=\\{(?:1=(?<one>[0-9a-f]{8}))?\\}\\})"
                     + "|cmp\\{1=00000001, 2=00000005, 3=\\{(?:1=(?<from>[0-9a-f]{8}))?\\}\\}"
                     + "cmp\\{1=00000001, 2=00000003, 3=\\{(?:1=(?<to>[0-9a-f]{8}))?\\}\\}"
                     + "|(?<range>range\\{1=00000001, 3=\\{(?:1=(?<low>[0-9a-f]{8}))?\\}, 4=\\{(?:1=(?<high>[0-9a-f]{8}))?\\}\\})"
@@ -56,6 +57,9 @@ final class GuardReader {
     private int firstAt;
 
     private int lastAt;
+
+    /** The bits that the mask of {@link #sample} leaves out; 0 if it has no mask. */
+    private int hostBits;
 
     GuardReader(NftReader table) {
         this.table = table;
@@ -106,14 +110,19 @@ final class GuardReader {
             if (!table.hasChain(chain)) {
                 return false;
             }
-            List<String> wanted = layout.rules().stream()
-                    .filter(rule -> rule.chain().equals(chain.name()))
-                    .map(NftRule::canonical)
-                    .toList();
-            List<String> found = rules.getOrDefault(chain.name(), List.of()).stream()
-                    .map(rule -> BYTE_ORDER.matcher(NftReader.canonical(rule)).replaceAll(""))
-                    .toList();
-            if (!wanted.equals(found)) {
+        }
+        List<String> found = layout.chainNames().stream()
+                .flatMap(chain -> rules.getOrDefault(chain, List.of()).stream()
+                        .map(rule -> chain
+                                + BYTE_ORDER.matcher(NftReader.canonical(rule)).replaceAll("")))
+                .toList();
+        if (found.size() != layout.rules().size()) {
+            return false;
+        }
+        for (int i = 0; i < found.size(); i++) {
+            if (Stream.of(layout.rules().get(i), layout.reloaded().get(i))
+                    .map(rule -> rule.chain() + rule.canonical())
+                    .noneMatch(found.get(i)::equals)) {
                 return false;
             }
         }
@@ -125,7 +134,7 @@ final class GuardReader {
     private @Nullable SortedSet<Prefix> prefixes(byte[] rule) throws KernelException {
         if (rule.length == sample.length && Arrays.equals(withoutAddresses(rule), sample)) {
             ByteBuffer bytes = ByteBuffer.wrap(rule);
-            return prefixes(new Ipv4(bytes.getInt(firstAt)), new Ipv4(bytes.getInt(lastAt)));
+            return prefixes(new Ipv4(bytes.getInt(firstAt)), new Ipv4(bytes.getInt(lastAt) | hostBits));
         }
         Matcher matcher = PEER_RULE.matcher(NftReader.canonical(rule));
         if (!matcher.matches()) {
@@ -140,14 +149,17 @@ final class GuardReader {
         boolean range = matcher.group("range") != null;
         Ipv4 first = address(matcher.group(single ? "one" : range ? "low" : "from"));
         Ipv4 last = address(matcher.group(single ? "one" : range ? "high" : "to"));
+        String mask = matcher.group("mask");
+        int hosts = mask == null ? 0 : ~address(mask).bits();
         int firstFound = onlyOffset(rule, first);
         int lastFound = onlyOffset(rule, last);
         if (firstFound >= 0 && lastFound >= 0) {
             firstAt = firstFound;
             lastAt = lastFound;
+            hostBits = hosts;
             sample = withoutAddresses(rule);
         }
-        return prefixes(first, last);
+        return prefixes(first, new Ipv4(last.bits() | hosts));
     }
 
     private static @Nullable SortedSet<Prefix> prefixes(Ipv4 first, Ipv4 last) {

@@ -8,6 +8,7 @@ import io.onlink.feature.guard.rules.GuardChange;
 import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.guard.rules.GuardDiff;
 import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.GuardedHost;
 import io.onlink.feature.guard.rules.InstalledGuard;
 import io.onlink.feature.guard.rules.OwnSources;
 import io.onlink.linux.model.KernelException;
@@ -67,7 +68,6 @@ public final class NftGuard implements Guard {
     private static final int NOTIFICATION_BUFFER_BYTES = 1024 * 1024;
 
     private final String tunnel;
-    private final NftLayout layout;
     private final NetlinkConnection connection;
     private final NftReader reader;
     private final NftReader carrierReader;
@@ -75,6 +75,7 @@ public final class NftGuard implements Guard {
     /** A separate connection for {@link #counts} and {@link #droppedSources}, which other threads call. */
     private final NetlinkConnection countsConnection;
 
+    private NftLayout layout;
     private @Nullable Cached cached;
     private @Nullable CachedCarriers cachedCarriers;
     private @Nullable CachedSources cachedSources;
@@ -96,7 +97,7 @@ public final class NftGuard implements Guard {
 
     NftGuard(String tunnel, NetlinkConnection connection, NetlinkConnection countsConnection) {
         this.tunnel = tunnel;
-        this.layout = NftLayout.of(tunnel);
+        this.layout = NftLayout.of(tunnel, GuardedHost.UNKNOWN);
         this.connection = connection;
         this.reader = new NftReader(connection, NftUapi.NFPROTO_IPV4, TABLE, false);
         this.carrierReader = new NftReader(connection, NftUapi.NFPROTO_INET, TABLE, false);
@@ -130,6 +131,27 @@ public final class NftGuard implements Guard {
     @Override
     public String backend() {
         return BACKEND;
+    }
+
+    @Override
+    public void fitTo(GuardedHost host) {
+        layout = NftLayout.of(tunnel, host);
+    }
+
+    @Override
+    public boolean renewRules() {
+        try {
+            transact(
+                    "update the packet guard",
+                    NftBatch.FIXED_BYTES,
+                    NftUapi.NFPROTO_IPV4,
+                    TABLE,
+                    batch -> new GuardBatch(batch).renew(layout));
+            return true;
+        } catch (KernelException refused) {
+            // Parts of the table are missing. The rewrite that follows reports any other cause.
+            return false;
+        }
     }
 
     @Override

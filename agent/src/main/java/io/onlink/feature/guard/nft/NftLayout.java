@@ -5,11 +5,9 @@ import static io.onlink.linux.nft.NftExpression.DROP;
 import static io.onlink.linux.nft.NftExpression.PROTOCOL;
 import static io.onlink.linux.nft.NftExpression.SOURCE;
 import static io.onlink.linux.nft.NftExpression.addToSet;
-import static io.onlink.linux.nft.NftExpression.compareAddress;
-import static io.onlink.linux.nft.NftExpression.compareLink;
 import static io.onlink.linux.nft.NftExpression.compareType;
 import static io.onlink.linux.nft.NftExpression.compareU8;
-import static io.onlink.linux.nft.NftExpression.count;
+import static io.onlink.linux.nft.NftExpression.goTo;
 import static io.onlink.linux.nft.NftExpression.inputLink;
 import static io.onlink.linux.nft.NftExpression.jumpByMap;
 import static io.onlink.linux.nft.NftExpression.load;
@@ -18,25 +16,30 @@ import static io.onlink.linux.nft.NftExpression.lookup;
 import static io.onlink.linux.nft.NftExpression.lookupAnonymous;
 import static io.onlink.linux.nft.NftExpression.mask;
 import static io.onlink.linux.nft.NftExpression.setMeta;
+import static io.onlink.linux.nft.NftMatch.ANY;
 
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.DropReason;
 import io.onlink.feature.guard.rules.GuardCounts;
+import io.onlink.feature.guard.rules.GuardedHost;
 import io.onlink.linux.nft.NftChain;
 import io.onlink.linux.nft.NftExpression;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftExpression.LinkProperty;
+import io.onlink.linux.nft.NftMatch;
 import io.onlink.linux.nft.NftRule;
 import io.onlink.linux.nft.NftSet;
 import io.onlink.linux.nft.NftSet.Kind;
 import io.onlink.linux.nft.NftUapi;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The guard's table without its elements, as {@code nft list table ip onlink} shows it.
@@ -48,12 +51,19 @@ import java.util.Map;
  * <p>The chain {@code outer} checks reassembled packets to this host before decapsulation. The chain {@code inner}
  * checks packets from the tunnel before connection tracking. The chain {@code sent} counts packets to peers.
  *
+ * <p>The kernel evaluates loads, masks and tests for equality of four bytes inline, and calls a function for each other expression,
+ * also for a verdict (nft_do_chain in {@code net/netfilter/nf_tables_core.c}). So the rules begin with such tests.
+ *
  * @param chains the base chains
- * @param rules the rules of all chains, in order
+ * @param rules the rules of all chains, in the order of {@link #chainNames}
+ * @param reloaded the same rules after nft has saved and loaded them. It loads only the bytes that a mask covers
  */
-record NftLayout(List<NftChain> chains, List<NftRule> rules) {
+record NftLayout(List<NftChain> chains, List<NftRule> rules, List<NftRule> reloaded) {
+    /** The capacity of the sets that each packet meets. It holds two full meshes of 10,000 peers, and takes 256 KiB in the kernel. */
+    private static final int CAPACITY = 24_576;
+
     /** For each peer's node IP the chain with the prefixes behind that peer. */
-    static final NftSet SENDERS = new NftSet("senders", Kind.CHAINS);
+    static final NftSet SENDERS = new NftSet("senders", Kind.CHAINS, NftSet.Key.IPV4, CAPACITY);
 
     /** Node IPs of the peers. */
     static final NftSet PEERS = new NftSet("peers", Kind.PLAIN);
@@ -62,10 +72,10 @@ record NftLayout(List<NftChain> chains, List<NftRule> rules) {
      * Node IPs of the peers, with counters of accepted packets. Separate from the peers' chains, so that a counter
      * survives when a peer's prefixes change.
      */
-    static final NftSet RECEIVED = new NftSet("received_from", Kind.COUNTERS);
+    static final NftSet RECEIVED = new NftSet("received_from", Kind.COUNTERS, NftSet.Key.IPV4, CAPACITY);
 
     /** Node IPs of the peers, with counters of sent packets. */
-    static final NftSet SENT = new NftSet("sent_to", Kind.COUNTERS);
+    static final NftSet SENT = new NftSet("sent_to", Kind.COUNTERS, NftSet.Key.IPV4, CAPACITY);
 
     /** Subnets of this node. */
     static final NftSet OWN = new NftSet("own", Kind.PREFIXES);
@@ -79,19 +89,22 @@ record NftLayout(List<NftChain> chains, List<NftRule> rules) {
     static final List<NftSet> PEER_SETS = List.of(PEERS, RECEIVED, SENT);
 
     /**
-     * Number of base chains, named sets and counters. The kernel's use count of the table also includes the peers'
+     * Number of fixed chains, named sets and counters. The kernel's use count of the table also includes the peers'
      * chains, but no anonymous sets.
      */
-    static final int OBJECT_COUNT = 3 + SETS.size() + DropReason.values().length;
+    static final int OBJECT_COUNT = 4 + SETS.size() + DropReason.values().length;
 
     /** Name of the chain that checks outer headers. */
     static final String OUTER = "outer";
+
+    /** Name of the chain that checks the packets from a tunnel. */
+    static final String FROM_TUNNEL = "from-tunnel";
 
     /** Before the filter chains of a host firewall, whose priority is 0. */
     static final int PRIORITY_BEFORE_FILTER = -10;
 
     /** Before connection tracking, whose priority is -200. */
-    private static final int PRIORITY_RAW = -300;
+    static final int PRIORITY_RAW = -300;
 
     /** After all others, so that packets dropped by them are not counted. */
     static final int PRIORITY_LAST = 300;
@@ -108,7 +121,18 @@ record NftLayout(List<NftChain> chains, List<NftRule> rules) {
     static final NftExpression VERSION = mask("f0");
     static final NftExpression FIRST = load(0, 1);
 
-    private static final NftExpression DESTINATION = load(16, 4);
+    private static final NftChain OUTER_CHAIN = new NftChain(OUTER, NftUapi.NF_INET_LOCAL_IN, PRIORITY_BEFORE_FILTER);
+    private static final NftChain INNER = new NftChain("inner", NftUapi.NF_INET_PRE_ROUTING, PRIORITY_RAW);
+    private static final NftChain SENDING = new NftChain("sent", NftUapi.NF_INET_LOCAL_OUT, PRIORITY_LAST);
+
+    /** The first byte of all loopback addresses. */
+    private static final int LOOPBACK = 127;
+
+    // Offsets in the IPv4 header (RFC 791 section 3.1).
+    private static final int SOURCE_AT = 12;
+    private static final int DESTINATION_AT = 16;
+
+    private static final NftExpression DESTINATION = load(DESTINATION_AT, 4);
     private static final NftExpression INNER_FIRST = load(20, 1);
     private static final NftExpression INNER_SOURCE = load(32, 4);
 
@@ -117,49 +141,84 @@ record NftLayout(List<NftChain> chains, List<NftRule> rules) {
 
     static final List<NftExpression> ACCEPT_PEER = List.of(SOURCE, lookup(RECEIVED.name()), ACCEPT);
 
-    NftLayout {
-        chains = List.copyOf(chains);
-        rules = List.copyOf(rules);
+    /** The layout for a tunnel. Its rules also cover all other ipip links. */
+    static NftLayout of(String tunnel, GuardedHost host) {
+        return new NftLayout(
+                List.of(OUTER_CHAIN, INNER, SENDING), rules(tunnel, host, false), rules(tunnel, host, true));
     }
 
-    /** The layout for a tunnel. Its rules also cover all other ipip links. */
-    static NftLayout of(String tunnel) {
-        NftChain outer = new NftChain(OUTER, NftUapi.NF_INET_LOCAL_IN, PRIORITY_BEFORE_FILTER);
-        NftChain inner = new NftChain("inner", NftUapi.NF_INET_PRE_ROUTING, PRIORITY_RAW);
-        NftChain sent = new NftChain("sent", NftUapi.NF_INET_LOCAL_OUT, PRIORITY_LAST);
-        List<NftRule> rules = new ArrayList<>();
-        rules.add(rule(outer, PROTOCOL, compareU8(Comparison.NEQ, IPIP), ACCEPT));
-        rules.add(drop(outer, DropReason.MALFORMED, FIRST, LENGTH, compareU8(Comparison.NEQ, NO_OPTIONS)));
-        rules.add(drop(outer, DropReason.MALFORMED, INNER_FIRST, VERSION, compareU8(Comparison.NEQ, VERSION_4)));
-        rules.add(rule(outer, SOURCE, jumpByMap(SENDERS.name())));
-        // The following rules drop the packet, so its mark is free to use.
-        rules.add(rule(
-                outer,
-                INNER_SOURCE,
-                setMeta(NftUapi.NFT_META_MARK),
-                SOURCE,
-                loadMeta(NftUapi.NFT_META_MARK, NftUapi.NFT_REG32_01),
-                addToSet(STRAYS.name())));
-        rules.add(drop(outer, DropReason.SPOOFED, SOURCE, lookup(PEERS.name())));
-        rules.add(drop(outer, DropReason.STRANGER));
-        // Match by hardware type, because a tunnel may be renamed. Match by name, because tests use another kind of
-        // link.
-        rules.add(rule(
-                inner,
-                inputLink(LinkProperty.TYPE),
-                compareType(Comparison.NEQ, NftUapi.ARPHRD_TUNNEL),
-                inputLink(LinkProperty.NAME),
-                compareLink(Comparison.NEQ, tunnel),
-                ACCEPT));
-        // Good packets end here, before the rules that only find the reason for the others.
-        rules.add(rule(inner, PROTOCOL, compareU8(Comparison.NEQ, IPIP), DESTINATION, lookup(OWN.name()), ACCEPT));
-        // IPsec's vti links have the same hardware type.
-        rules.add(rule(inner, inputLink(LinkProperty.KIND), compareLink(Comparison.EQ, "vti"), ACCEPT));
-        rules.add(drop(inner, DropReason.NESTED, PROTOCOL, compareU8(Comparison.EQ, IPIP)));
+    /** The names of the chains that do not belong to a peer. */
+    List<String> chainNames() {
+        return List.of(OUTER, INNER.name(), FROM_TUNNEL, SENDING.name());
+    }
 
-        rules.add(drop(inner, DropReason.NOT_OURS));
-        rules.add(rule(sent, PROTOCOL, compareU8(Comparison.EQ, IPIP), DESTINATION, lookup(SENT.name()), ACCEPT));
-        return new NftLayout(List.of(outer, inner, sent), rules);
+    private static List<NftRule> rules(String tunnel, GuardedHost host, boolean reloaded) {
+        NftMatch ipip = ANY.then(PROTOCOL, compareU8(Comparison.EQ, IPIP));
+        List<NftRule> rules = new ArrayList<>();
+        outer(reloaded).forEach(match -> rules.add(new NftRule(OUTER, match.steps())));
+        inner(tunnel, host, reloaded).forEach(match -> rules.add(new NftRule(INNER.name(), match.steps())));
+        Stream.of(
+                        notIpip(ANY).in(DESTINATION, OWN).accept(),
+                        // IPsec's vti links have the same hardware type.
+                        NftMatch.link(LinkProperty.KIND, "vti").accept(),
+                        ipip.drop(DropReason.NESTED.label()),
+                        ANY.drop(DropReason.NOT_OURS.label()))
+                .forEach(match -> rules.add(new NftRule(FROM_TUNNEL, match.steps())));
+        // The lookup counts the packet.
+        rules.add(new NftRule(SENDING.name(), ipip.in(DESTINATION, SENT).steps()));
+        return List.copyOf(rules);
+    }
+
+    private static List<NftMatch> outer(boolean reloaded) {
+        NftMatch options = reloaded
+                ? ANY.then(FIRST, LENGTH, compareU8(Comparison.NEQ, NO_OPTIONS))
+                : ANY.then(load(0, 4), mask("0f000000"), NftExpression.compare(Comparison.NEQ, "05000000"));
+        NftMatch otherVersion = ANY.then(INNER_FIRST, compareU8(Comparison.NEQ, VERSION_4 | NO_OPTIONS))
+                .then(INNER_FIRST, VERSION, compareU8(Comparison.NEQ, VERSION_4));
+        return List.of(
+                notIpip(ANY).accept(),
+                options.drop(DropReason.MALFORMED.label()),
+                otherVersion.drop(DropReason.MALFORMED.label()),
+                ANY.then(SOURCE, jumpByMap(SENDERS.name())),
+                // The following rules drop the packet, so its mark is free to use.
+                ANY.then(INNER_SOURCE, setMeta(NftUapi.NFT_META_MARK), SOURCE)
+                        .then(loadMeta(NftUapi.NFT_META_MARK, NftUapi.NFT_REG32_01), addToSet(STRAYS.name())),
+                ANY.in(SOURCE, PEERS).drop(DropReason.SPOOFED.label()),
+                ANY.drop(DropReason.STRANGER.label()));
+    }
+
+    private static List<NftMatch> inner(String tunnel, GuardedHost host, boolean reloaded) {
+        List<NftMatch> rules = new ArrayList<>();
+        // With route_localnet on the bridge, workloads could otherwise reach the services on this host's loopback.
+        host.bridge().ifPresent(bridge -> rules.add(dropLoopback(SOURCE_AT, bridge)));
+        host.subnet()
+                .ifPresent(subnet -> rules.add(notIpip(to(subnet, reloaded)).accept()));
+        host.bridge().ifPresent(bridge -> rules.add(dropLoopback(DESTINATION_AT, bridge)));
+        // The hardware type also matches a tunnel that was renamed.
+        rules.add(ANY.then(inputLink(LinkProperty.TYPE), compareType(Comparison.EQ, NftUapi.ARPHRD_TUNNEL))
+                .then(goTo(FROM_TUNNEL)));
+        if (host.standIn()) {
+            rules.add(NftMatch.link(LinkProperty.NAME, tunnel).then(goTo(FROM_TUNNEL)));
+        }
+        return rules;
+    }
+
+    private static NftMatch notIpip(NftMatch match) {
+        return match.then(PROTOCOL, compareU8(Comparison.NEQ, IPIP));
+    }
+
+    private static NftMatch dropLoopback(int addressAt, String bridge) {
+        return ANY.then(load(addressAt, 1), compareU8(Comparison.EQ, LOOPBACK))
+                .and(NftMatch.link(LinkProperty.NAME, bridge))
+                .then(DROP);
+    }
+
+    private static NftMatch to(Prefix prefix, boolean reloaded) {
+        int bytes = prefix.length() / Byte.SIZE;
+        String start = HexFormat.of().formatHex(prefix.base().bytes(), 0, bytes);
+        return reloaded && prefix.length() % Byte.SIZE == 0
+                ? ANY.then(load(DESTINATION_AT, bytes), NftExpression.compare(Comparison.EQ, start))
+                : ANY.within(DESTINATION, prefix);
     }
 
     /** A named counter for each {@link DropReason}, which begins at these counts. */
@@ -184,29 +243,16 @@ record NftLayout(List<NftChain> chains, List<NftRule> rules) {
      */
     static NftRule peerRule(Ipv4 peer, Collection<Prefix> prefixes, int setId) {
         List<NftExpression> steps = new ArrayList<>();
-        steps.add(INNER_SOURCE);
         Prefix first = prefixes.iterator().next();
         if (prefixes.size() > 1) {
-            steps.add(lookupAnonymous(setId));
-        } else if (first.base().equals(first.last().v4())) {
-            // nft rejects a range of one value.
-            steps.add(compareAddress(Comparison.EQ, first.base().v4()));
+            steps.addAll(List.of(INNER_SOURCE, lookupAnonymous(setId)));
+        } else if (first.length() == 0 || first.length() == Family.IPV4.bits()) {
+            // nft would not reload such a mask as it is.
+            steps.addAll(ANY.in(INNER_SOURCE, first).steps());
         } else {
-            steps.add(compareAddress(Comparison.GTE, first.base().v4()));
-            steps.add(compareAddress(Comparison.LTE, first.last().v4()));
+            steps.addAll(ANY.within(INNER_SOURCE, first).steps());
         }
         steps.addAll(ACCEPT_PEER);
         return new NftRule(chainOf(peer), steps);
-    }
-
-    private static NftRule rule(NftChain chain, NftExpression... steps) {
-        return new NftRule(chain.name(), Arrays.asList(steps));
-    }
-
-    private static NftRule drop(NftChain chain, DropReason reason, NftExpression... conditions) {
-        List<NftExpression> steps = new ArrayList<>(Arrays.asList(conditions));
-        steps.add(count(reason.label()));
-        steps.add(DROP);
-        return new NftRule(chain.name(), steps);
     }
 }

@@ -56,7 +56,11 @@ enum NftSourceLayout {
         List<NftRule> rules = new ArrayList<>();
         BiConsumer<String, NftMatch> add = (chain, match) -> rules.add(new NftRule(chain, match.steps()));
         for (Prefix prefix : own.prefixes()) {
-            add.accept(BASE, from(prefix).then(loadReversePath(), compareU32(Comparison.EQ, 0), goTo(WRONG_LINK)));
+            // Most packets fail at the address, and that test is cheaper than the one of the family.
+            NftMatch source = prefix.family() == Family.IPV4
+                    ? ANY.within(NftExpression.SOURCE, prefix).of(Family.IPV4)
+                    : from(prefix);
+            add.accept(BASE, source.then(loadReversePath(), compareU32(Comparison.EQ, 0), goTo(WRONG_LINK)));
         }
         for (OwnSources.Card card : own.cards()) {
             add.accept(

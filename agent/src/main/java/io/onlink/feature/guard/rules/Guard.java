@@ -19,6 +19,19 @@ public interface Guard extends AutoCloseable {
      */
     void probe() throws KernelException;
 
+    /** Adapts the fixed rules to this host. Call it before the first {@link #read}. */
+    default void fitTo(GuardedHost host) {}
+
+    /**
+     * Replaces the fixed rules in place, and keeps the peers and the counters. Other versions and other settings have other rules, and
+     * a {@link GuardChange.Rewrite} can lose packets.
+     *
+     * @return false if the back end or the kernel cannot do that
+     */
+    default boolean renewRules() {
+        return false;
+    }
+
     /**
      * Reads the installed guard completely, rules and set elements.
      *

@@ -71,6 +71,9 @@ public final class GuardReconciler implements Protection {
         try {
             installed = guard.read();
             GuardTable expected = lastWritten;
+            if (expected == null && installed.standing() == InstalledGuard.Standing.ALTERED && guard.renewRules()) {
+                installed = guard.read();
+            }
             if (expected != null && !installed.equals(InstalledGuard.intact(expected))) {
                 repaired = true;
                 repairs++;

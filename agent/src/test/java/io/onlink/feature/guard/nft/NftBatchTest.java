@@ -6,6 +6,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.feature.guard.rules.GuardChange;
 import io.onlink.feature.guard.rules.GuardDiff;
 import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.GuardedHost;
 import io.onlink.feature.guard.rules.Tables;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.nft.NftBatch;
@@ -57,7 +58,7 @@ class NftBatchTest {
                 List.of());
         assertThat(written(
                         GuardBatch.estimateBytes(many),
-                        batch -> new GuardBatch(batch).rewrite(NftLayout.of("tunl0"), many)))
+                        batch -> new GuardBatch(batch).rewrite(NftLayout.of("tunl0", GuardedHost.UNKNOWN), many)))
                 .isPositive();
         GuardChange.Update change = update(many, others);
         assertThat(written(

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.route.plan.Plan;
 import io.onlink.core.status.DropReason;
 import io.onlink.feature.guard.rules.Guard;
 import io.onlink.feature.guard.rules.GuardChange;
 import io.onlink.feature.guard.rules.GuardDiff;
+import io.onlink.feature.guard.rules.GuardReconciler;
 import io.onlink.feature.guard.rules.GuardTable;
+import io.onlink.feature.guard.rules.GuardedHost;
 import io.onlink.feature.guard.rules.InstalledGuard;
 import io.onlink.feature.guard.rules.Tables;
 import io.onlink.linux.Namespace;
@@ -22,12 +26,15 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes the guard to this kernel's nf_tables and reads it with nft(8). */
 @Tag("netns")
@@ -134,10 +141,36 @@ class NftGuardTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"10.42.1.0/24", "10.42.1.0/25", "10.42.0.0/16"})
+    void savedRulesOfAHostAreAdoptedToo(String subnet) throws Exception {
+        inside(guard -> {
+            guard.fitTo(new GuardedHost(Optional.of(Prefix.parse(subnet)), Optional.of("mybr0"), false));
+            guard.apply(new GuardChange.Rewrite(TWO));
+            Namespace.feed("nft -f -", "flush ruleset\n" + ruleset());
+            assertThat(guard.read()).isEqualTo(InstalledGuard.intact(TWO));
+        });
+    }
+
+    /** A rewrite would lose packets and counters. */
+    @Test
+    void tableOfTheLastReleaseIsUpgradedInPlace() throws Exception {
+        inside(guard -> {
+            try (var in = Objects.requireNonNull(getClass().getResourceAsStream("/guard/onlink-99ede2ba.nft"))) {
+                String saved = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+                Namespace.feed("nft -f -", saved.replaceFirst("packets 0", "packets 7"));
+            }
+            new GuardReconciler(guard, TWO.own(), found -> {}).ensure(Plan.EMPTY);
+            assertThat(fresh()).isEqualTo(InstalledGuard.intact(TWO));
+            assertThat(guard.counts(false).dropped()).containsEntry(DropReason.NESTED, 7L);
+        });
+    }
+
     @Test
     void foreignChangesAreDetectedAndRepaired() throws Exception {
         List<String> tampering = List.of(
                 "nft flush chain ip onlink inner",
+                "nft flush chain ip onlink from-tunnel",
                 "nft insert rule ip onlink outer accept",
                 "nft add chain ip onlink more",
                 "nft delete rule ip onlink sent handle " + "SENT",
@@ -155,7 +188,7 @@ class NftGuardTest {
                 guard.apply(new GuardChange.Rewrite(TWO));
                 assertThat(guard.read()).isEqualTo(InstalledGuard.intact(TWO));
                 String handle = Namespace.run("nft -a list chain ip onlink sent")
-                        .replaceAll("(?s).*accept # handle ([0-9]+).*", "$1");
+                        .replaceAll("(?s).*sent_to # handle ([0-9]+).*", "$1");
                 Namespace.feed("nft -f -", command.replace("nft ", "").replace("SENT", handle) + "\n");
                 assertThat(guard.read()).as(command).isEqualTo(InstalledGuard.ALTERED);
             }
