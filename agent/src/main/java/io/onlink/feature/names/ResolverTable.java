@@ -15,6 +15,7 @@ import io.onlink.linux.nft.ContainerChain;
 import io.onlink.linux.nft.DropLog;
 import io.onlink.linux.nft.NftChain;
 import io.onlink.linux.nft.NftExpression;
+import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftMatch;
 import io.onlink.linux.nft.NftRule;
 import io.onlink.linux.nft.NftTable;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  */
 public final class ResolverTable {
     private static final NftChain INPUT = new NftChain("input", NftUapi.NF_INET_LOCAL_IN, 0);
+    private static final String PORT = "port-53";
     private static final String QUERY = "query";
     private static final List<Outer> DNS = List.of(new Outer(17, 53), new Outer(6, 53));
 
@@ -40,12 +42,16 @@ public final class ResolverTable {
     /** Writes the table unless the kernel has exactly this one. */
     public static void ensure(Config config, Ip tunnelAddress, ContainerBridges bridges) throws KernelException {
         List<NftRule> rules = new ArrayList<>();
+        // All packets for this host pass the base chain, so it has only the cheapest test.
+        NftMatch port53 = NftMatch.ANY.then(NftExpression.loadPort(), NftExpression.compare(Comparison.EQ, "0035"));
+        rules.add(
+                new NftRule(INPUT.name(), port53.then(NftExpression.goTo(PORT)).steps()));
         for (Ip address : List.of(Network.RESOLVER, tunnelAddress)) {
             for (Outer port : DNS) {
                 NftMatch query = NftMatch.outer(port)
                         .within(NftMatch.destination(Family.IPV4), Prefix.of(address, Family.IPV4.bits()));
-                rules.add(new NftRule(
-                        INPUT.name(), query.then(NftExpression.goTo(QUERY)).steps()));
+                rules.add(
+                        new NftRule(PORT, query.then(NftExpression.goTo(QUERY)).steps()));
             }
         }
         Stream<NftMatch> links = Stream.concat(Stream.of("lo"), NetworkRules.ownLinks(config).stream())
@@ -63,7 +69,11 @@ public final class ResolverTable {
         try (NetlinkConnection connection = OwnedTable.connect()) {
             OwnedTable.of(connection, TableNames.DNS)
                     .ensure(new NftTable(
-                            List.of(INPUT), List.of(QUERY, ContainerChain.NAME), DropLog.sets(), rules, Map.of()));
+                            List.of(INPUT),
+                            List.of(PORT, QUERY, ContainerChain.NAME),
+                            DropLog.sets(),
+                            rules,
+                            Map.of()));
         }
     }
 }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Keeps the sysctls of the bridge, and of links that appear after the agent has turned IPv6 forwarding on. Not thread-safe. */
 final class LinkSysctls {
@@ -48,6 +49,12 @@ final class LinkSysctls {
                         && !(network.masquerade() && name.equals(network.bridge())))
                 .flatMap(name -> set(routeLocalnet(name), 0, "workloads reach this host's 127.0.0.1").stream())
                 .toList();
+    }
+
+    /** Whether the kernel accepts packets with loopback addresses from this link. */
+    static boolean routesLoopback(String link) {
+        return Stream.of("all", link)
+                .anyMatch(name -> ProcFiles.read(routeLocalnet(name)).orElse(0) != 0);
     }
 
     private static String routeLocalnet(String link) {

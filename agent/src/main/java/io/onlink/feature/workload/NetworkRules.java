@@ -51,10 +51,18 @@ public final class NetworkRules implements AutoCloseable {
                 config.lans(),
                 config.acceptLans(),
                 toPeers,
-                links.bridge(),
+                needsLoopbackRules() ? links.bridge() : "",
                 directLinks(all).isEmpty()
                         ? ContainerBridges.NONE
                         : BridgePort.containerBridges(all, links.bridge(), List.of(links.nodeIp())));
+    }
+
+    /**
+     * The guard of nftables has the same rules in a chain that packets pass anyway. But a change of the settings can remove them first, so
+     * this table has its own while the kernel really routes loopback addresses.
+     */
+    private boolean needsLoopbackRules() throws KernelException {
+        return !links.bridge().isEmpty() && (LinkSysctls.routesLoopback(links.bridge()) || !NatTable.seesGuard());
     }
 
     /** Direct routes share their link with the default route. So rules cover them only if the overlay's addresses tell their packets apart. */

@@ -37,7 +37,7 @@ public final class NetworkSetup implements AutoCloseable {
     private final LinkSysctls sysctls;
     private final Runnable natRestored;
     private final List<File> watched = new ArrayList<>();
-    private final Optional<String> acceptRa;
+    private final Optional<String> bridge;
     private final RootRequest request;
     private final boolean isService;
     private boolean waitsForRoot;
@@ -71,7 +71,7 @@ public final class NetworkSetup implements AutoCloseable {
         this.cni = config.cni();
         this.isService = config.location().isDefault();
         this.request = new RootRequest(config.runDir(), Duration.ofSeconds(20));
-        this.acceptRa = config.bridge().map(ProcFiles::acceptRa);
+        this.bridge = config.bridge();
         Stream.of(
                         files.environment(),
                         files.podman(),
@@ -85,10 +85,13 @@ public final class NetworkSetup implements AutoCloseable {
                 directory.resolve(CniFiles.CONFLIST).toFile()));
     }
 
-    /** Changes when a file or the sysctl changes that {@link #apply} keeps, and of which the kernel sends no notification. */
+    /** Changes when a file or a sysctl changes that {@link #apply} depends on, and of which the kernel sends no notification. */
     List<Long> stamps() {
         List<Long> stamps = new ArrayList<>();
-        acceptRa.ifPresent(name -> stamps.add((long) ProcFiles.read(name).orElse(0)));
+        bridge.ifPresent(name -> {
+            stamps.add((long) ProcFiles.read(ProcFiles.acceptRa(name)).orElse(0));
+            stamps.add(LinkSysctls.routesLoopback(name) ? 1L : 0L);
+        });
         for (File file : watched) {
             stamps.add(file.lastModified());
         }

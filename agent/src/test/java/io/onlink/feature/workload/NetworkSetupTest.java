@@ -133,6 +133,19 @@ class NetworkSetupTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"onlink, mybr0=0, false", "onlink, mybr0=1, true", "onlink, all=1, true", "other, mybr0=0, true"})
+    void loopbackNeedsNoChainBesideTheGuard(String table, String sysctl, boolean chain) throws Exception {
+        Namespace.inside(() -> {
+            run("ip link add mybr0 type bridge");
+            run("nft add table ip " + table);
+            run("sysctl -w net.ipv4.conf." + sysctl.replace("=", ".route_localnet="));
+            apply(Stage.READY, 1446, "--masquerade=true");
+            assertThat(run("nft list table inet onlink-nat").contains("chain from_bridge"))
+                    .isEqualTo(chain);
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"--encrypt=off, 1", "--encrypt=require, 0"})
     void forwardRulesCoverDirectRoutes(String encrypt, int rules) throws Exception {
         Namespace.inside(() -> {
@@ -149,9 +162,9 @@ class NetworkSetupTest {
     void forwardedPortsGetAnMssThatFits() throws Exception {
         Namespace.inside(() -> {
             apply(Stage.READY, 1446, "--masquerade=true");
-            assertThat(run("nft list chain inet onlink-nat forwarded"))
-                    .containsPattern("dnat iifname \"tunl0\" .* maxseg size set rt mtu");
-            assertThat(run("nft list chain inet onlink-nat clamp_input"))
+            assertThat(run("nft list table inet onlink-nat"))
+                    .contains("dnat goto clamp_to_route", "dnat goto clamp_to_smallest")
+                    .containsPattern("iifname \"tunl0\" .* maxseg size set rt mtu")
                     .contains("fib saddr type local tcp option maxseg size set 1220");
         });
     }

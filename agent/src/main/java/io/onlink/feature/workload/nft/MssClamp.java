@@ -7,6 +7,7 @@ import io.onlink.linux.nft.NftMatch;
 import io.onlink.linux.nft.NftRule;
 import io.onlink.linux.nft.NftUapi;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -23,9 +24,10 @@ final class MssClamp {
     static final NftChain FORWARD = new NftChain("forwarded", NftUapi.NF_INET_FORWARD, 150);
 
     /** After {@code srcnat} (100), which gives the reply its local source address back. */
-    private static final NftChain INPUT = new NftChain("clamp_input", NftUapi.NF_INET_LOCAL_IN, 150);
+    static final NftChain INPUT = new NftChain("clamp_input", NftUapi.NF_INET_LOCAL_IN, 150);
 
-    static final List<NftChain> CHAINS = List.of(FORWARD, INPUT);
+    private static final String TO_ROUTE = "clamp_to_route";
+    private static final String TO_SMALLEST = "clamp_to_smallest";
 
     /** The input hook does not know the route's MTU. This fits the smallest one of IPv6. */
     private static final short OWN_MSS = 1220;
@@ -75,24 +77,43 @@ final class MssClamp {
 
     private MssClamp() {}
 
-    /** The rules for the packets that match {@code replies}; {@code local} tells those with a source address of this host. */
-    static List<NftRule> rules(NftMatch replies, NftMatch local) {
-        NftMatch syn = replies.then(
-                NftExpression.loadMeta(NftUapi.NFT_META_L4PROTO),
-                NftExpression.compareU8(Comparison.EQ, TCP),
-                NftExpression.loadTransport(TCP_FLAGS, 1),
-                NftExpression.mask(SYN),
-                NftExpression.compareU8(Comparison.NEQ, 0));
+    /**
+     * The rules for the packets that arrive on these links. Each base chain gets one rule, because all packets of the host pass it.
+     *
+     * @param forwardedPort matches the connections
+     * @param local matches the packets with a source address of this host
+     */
+    static List<NftRule> rules(NftMatch forwardedPort, List<String> links, NftMatch local) {
+        if (links.isEmpty()) {
+            return List.of();
+        }
+        // The kernel tests four bytes without a function call. They have the flag SYN if the packet is TCP.
+        NftMatch maybeSyn = NftMatch.ANY.then(
+                NftExpression.loadTransport(TCP_FLAGS - 1, Integer.BYTES),
+                NftExpression.mask("00" + SYN + "0000"),
+                NftExpression.compareU32(Comparison.NEQ, 0));
         NftExpression own = NftExpression.constant(
                 ByteBuffer.allocate(Short.BYTES).putShort(OWN_MSS).array());
-        return List.of(
-                new NftRule(
-                        FORWARD.name(),
-                        syn.then(ROUTE_MSS, TO_NETWORK_ORDER, SET_MSS).steps()),
-                new NftRule(
-                        INPUT.name(),
-                        syn.then(local.steps().toArray(NftExpression[]::new))
-                                .then(own, SET_MSS)
-                                .steps()));
+        List<NftRule> rules = new ArrayList<>();
+        rules.add(new NftRule(
+                FORWARD.name(),
+                maybeSyn.and(forwardedPort).then(NftExpression.goTo(TO_ROUTE)).steps()));
+        rules.add(new NftRule(
+                INPUT.name(),
+                forwardedPort.then(NftExpression.goTo(TO_SMALLEST)).steps()));
+        for (String link : links) {
+            NftMatch syn = NftMatch.ANY
+                    .named(NftUapi.NFT_META_IIFNAME, link)
+                    .then(
+                            NftExpression.loadMeta(NftUapi.NFT_META_L4PROTO),
+                            NftExpression.compareU8(Comparison.EQ, TCP),
+                            NftExpression.loadTransport(TCP_FLAGS, 1),
+                            NftExpression.mask(SYN),
+                            NftExpression.compareU8(Comparison.NEQ, 0));
+            rules.add(new NftRule(
+                    TO_ROUTE, syn.then(ROUTE_MSS, TO_NETWORK_ORDER, SET_MSS).steps()));
+            rules.add(new NftRule(TO_SMALLEST, syn.and(local).then(own, SET_MSS).steps()));
+        }
+        return rules;
     }
 }

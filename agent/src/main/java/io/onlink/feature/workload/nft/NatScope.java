@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param lans the existing networks that this node offers
  * @param remoteLans the prefixes of the LANs that it accepts from other nodes
  * @param links the links through which packets leave for peers; a final {@code +} stands for any ending. None at boot
- * @param bridge may be empty
+ * @param bridge the link whose packets must not have loopback addresses; may be empty
  * @param containers their packets enter the mesh with the tunnel address. Only direct routes need this, because a runtime masquerades
  *     with the address of the outgoing link
  */

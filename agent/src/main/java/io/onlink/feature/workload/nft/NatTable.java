@@ -25,10 +25,12 @@ import io.onlink.linux.nft.NftUapi;
 import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -62,7 +64,6 @@ public final class NatTable implements AutoCloseable {
     private static final String FROM_LAN = "from_lan";
     private static final String INTO_MESH = "into_mesh";
     private static final String AS_TUNNEL = "as_tunnel";
-    private static final String CONTAINERS = "containers";
     private static final String INVALID = "untranslated";
     private static final String AT_BOOT = "at_boot";
     /** Before connection tracking, which gives replies to a published port their loopback address back. */
@@ -93,26 +94,23 @@ public final class NatTable implements AutoCloseable {
         this.scope = scope;
         connection = OwnedTable.connect(MAX_TRANSACTION_BYTES);
         table = OwnedTable.of(connection, NAME);
-        content = new NftTable(
-                Stream.concat(
-                                Stream.of(
-                                        new NftChain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY), FROM_BRIDGE),
-                                MssClamp.CHAINS.stream())
-                        .toList(),
-                List.of(
-                        FROM_SUBNET,
-                        TO_OVERLAY,
-                        TO_LAN,
-                        TO_REMOTE_LAN,
-                        INTO_MESH,
-                        FROM_LAN,
-                        AS_TUNNEL,
-                        CONTAINERS,
-                        INVALID,
-                        AT_BOOT),
-                Map.of(),
-                rules(scope),
-                Map.of());
+        content = content(rules(scope));
+    }
+
+    /** Only chains with rules exist. Even an empty base chain costs each packet time. */
+    private static NftTable content(List<NftRule> rules) {
+        Set<String> chains = rules.stream().map(NftRule::chain).collect(Collectors.toCollection(LinkedHashSet::new));
+        // Rules lead there also on a host that has no subnet yet.
+        chains.add(AS_TUNNEL);
+        List<NftChain> baseChains = Stream.of(
+                        new NftChain(BASE, "nat", NftUapi.NF_INET_POST_ROUTING, PRIORITY),
+                        FROM_BRIDGE,
+                        MssClamp.FORWARD,
+                        MssClamp.INPUT)
+                .filter(chain -> chains.contains(chain.name()))
+                .toList();
+        baseChains.forEach(chain -> chains.remove(chain.name()));
+        return new NftTable(baseChains, List.copyOf(chains), Map.of(), rules, Map.of());
     }
 
     private static List<NftRule> rules(NatScope scope) {
@@ -122,7 +120,7 @@ public final class NatTable implements AutoCloseable {
         addFromSubnets(scope, add);
         addIntoMesh(scope, add);
         addDrops(scope, add);
-        scope.links().forEach(link -> rules.addAll(MssClamp.rules(DNAT.named(NftUapi.NFT_META_IIFNAME, link), LOCAL)));
+        rules.addAll(MssClamp.rules(DNAT, scope.links(), LOCAL));
         if (!scope.bridge().isEmpty()) {
             // With route_localnet on the bridge, workloads could otherwise reach the services on this host's loopback.
             NftMatch fromBridge = ANY.named(NftUapi.NFT_META_IIFNAME, scope.bridge());
@@ -181,7 +179,10 @@ public final class NatTable implements AutoCloseable {
         // Without a gateway, the default route may lead to such a LAN.
         scope.remoteLans()
                 .forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).then(jump(TO_REMOTE_LAN))));
-        scope.links().forEach(link -> add.accept(TO_REMOTE_LAN, through(link).then(jump(TO_OVERLAY))));
+        if (!scope.remoteLans().isEmpty()) {
+            scope.links()
+                    .forEach(link -> add.accept(TO_REMOTE_LAN, through(link).then(jump(TO_OVERLAY))));
+        }
         NOT_ROUTED.forEach(prefix -> add.accept(FROM_SUBNET, to(ANY, prefix).accept()));
         add.accept(FROM_SUBNET, ANY.then(masquerade()));
         // Published ports and Kubernetes services need their own masquerading when a container connects to itself.
@@ -196,8 +197,7 @@ public final class NatTable implements AutoCloseable {
         scope.links().forEach(link -> add.accept(BASE, through(link).then(goTo(INTO_MESH))));
         add.accept(INTO_MESH, DNAT.then(goTo(AS_TUNNEL)));
         add.accept(INTO_MESH, LOCAL.then(goTo(AS_TUNNEL)));
-        add.accept(INTO_MESH, ANY.then(jump(CONTAINERS)));
-        NftMatch.from(scope.containers().names(), goTo(AS_TUNNEL)).forEach(match -> add.accept(CONTAINERS, match));
+        NftMatch.from(scope.containers().names(), goTo(AS_TUNNEL)).forEach(match -> add.accept(INTO_MESH, match));
         // Peers admit the addresses of a LAN from its gateway. Only the first packet of a connection passes this chain.
         scope.lans().forEach(lan -> add.accept(INTO_MESH, from(lan).then(goTo(FROM_LAN))));
         if (!scope.lans().isEmpty()) {
@@ -268,6 +268,18 @@ public final class NatTable implements AutoCloseable {
     /** Whether Podman has rules in a table of its own, as it has from netavark 1.16 on. */
     public boolean seesPodman() throws KernelException {
         return new NftReader(connection, NftUapi.NFPROTO_INET, "netavark", true).exists();
+    }
+
+    /** Whether the packet guard has a table. That table then keeps workloads from this host's loopback too. */
+    public static boolean seesGuard() throws KernelException {
+        try (NetlinkConnection connection = OwnedTable.connect()) {
+            return new NftReader(connection, NftUapi.NFPROTO_IPV4, TableNames.GUARD, true).exists();
+        } catch (KernelException e) {
+            if (NftReader.isUnavailable(e)) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /** Fails if the kernel would refuse the table. Changes nothing. */
