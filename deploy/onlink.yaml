@@ -139,6 +139,10 @@ accept-keys: true
 # Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.
 #udp: auto
 
+# Over how many source ports IPIP in UDP spreads the connections: 1, 2, 4, 8, 16, 32 or 64. More than one
+# needs the guard of nftables.
+#udp-ports: 1
+
 # For how many pairs of other nodes this one relays at most, 0 to 10000.
 #relay-limit: 256
 

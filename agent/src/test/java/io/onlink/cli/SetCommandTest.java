@@ -139,6 +139,18 @@ class SetCommandTest {
     }
 
     @Test
+    void sourcePortsWithoutEffectGetAWarning() {
+        assertThat(run("set udp-ports=16")).isZero();
+        assertThat(run("set udp=always")).isZero();
+        assertThat(run("set encrypt=prefer")).isZero();
+
+        assertThat(printed().lines().filter(line -> line.startsWith("warning: udp-ports")))
+                .satisfiesExactly(
+                        first -> assertThat(first).endsWith("run: onlink set udp=always"),
+                        second -> assertThat(second).contains("encryption hides the ports"));
+    }
+
+    @Test
     void hostThatIsOffStopsRequire() {
         ListFile<KnownNode> nodes = ListFile.nodes(StateDirectory.of(work));
         nodes.keep(List.of(KnownNode.parse("c 192.0.2.3 - NO 0")));

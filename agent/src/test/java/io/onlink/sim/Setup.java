@@ -40,6 +40,7 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
         return new CarrierSettings(
                 direct,
                 udp,
+                1,
                 links,
                 mode,
                 0,
@@ -74,6 +75,7 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
         CarrierSettings carriers = new CarrierSettings(
                 Direct.OFF,
                 Udp.AUTO,
+                1,
                 Links.SHARED,
                 Mode.IPIP,
                 0,

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 /**
  * The settings that say how packets to peers leave this host. Each component has the name of its {@link Setting}.
  *
+ * @param udpPorts a power of two from 1 to 64
  * @param key 1 to 2^32-1; 0 for none
  * @param header the options of outer headers; empty if none of them is set
  * @param relayLimit 0 to 10,000 pairs
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 public record CarrierSettings(
         Direct direct,
         Udp udp,
+        int udpPorts,
         Links links,
         Mode mode,
         long key,
@@ -23,7 +25,7 @@ public record CarrierSettings(
         Relay relay,
         int relayLimit) {
     public static final CarrierSettings DEFAULT = new CarrierSettings(
-            Direct.OFF, Udp.AUTO, Links.SHARED, Mode.IPIP, 0, Optional.empty(), WireGuard.NEVER, Relay.OFF, 256);
+            Direct.OFF, Udp.AUTO, 1, Links.SHARED, Mode.IPIP, 0, Optional.empty(), WireGuard.NEVER, Relay.OFF, 256);
 
     /** Whether peers on the same link get routes without a tunnel. */
     public enum Direct {
@@ -89,6 +91,7 @@ public record CarrierSettings(
         return new CarrierSettings(
                 values.one(Setting.DIRECT, text -> ValueParser.choice(Direct.class, text), Direct.OFF),
                 values.one(Setting.UDP, text -> ValueParser.choice(Udp.class, text), Udp.AUTO),
+                values.one(Setting.UDP_PORTS, CarrierSettings::udpPorts, 1),
                 values.one(Setting.LINKS, text -> ValueParser.choice(Links.class, text), Links.SHARED),
                 values.one(Setting.MODE, CarrierSettings::mode, Mode.IPIP),
                 values.oneUnless("none", Setting.KEY, CarrierSettings::key).orElse(0L),
@@ -96,6 +99,13 @@ public record CarrierSettings(
                 values.one(Setting.WIREGUARD, text -> ValueParser.choice(WireGuard.class, text), WireGuard.NEVER),
                 values.one(Setting.RELAY, text -> ValueParser.choice(Relay.class, text), Relay.OFF),
                 values.one(Setting.RELAY_LIMIT, ValueParser::pairs, 0));
+    }
+
+    private static int udpPorts(String text) {
+        if (!text.matches("1|2|4|8|16|32|64")) {
+            throw new IllegalArgumentException("'" + text + "' is not a number of ports: 1, 2, 4, 8, 16, 32 or 64");
+        }
+        return Integer.parseInt(text);
     }
 
     private static Mode mode(String text) {
@@ -148,6 +158,13 @@ public record CarrierSettings(
         }
         if (udp == Udp.ALWAYS && links == Links.PER_PEER) {
             values.problem(Setting.UDP, "always creates its own interface for each peer; remove links");
+        }
+        if (udpPorts > 1 && (udp == Udp.NEVER || links == Links.PER_PEER)) {
+            values.problem(
+                    Setting.UDP_PORTS, "is for IPIP in UDP only; set udp to always with shared links, or remove it");
+        }
+        if (udpPorts > 1 && (config.guard() == Config.PacketGuard.OFF || config.guard() == Config.PacketGuard.TC)) {
+            values.problem(Setting.UDP_PORTS, "needs the guard of nftables; set guard to auto, or remove udp-ports");
         }
         if (!config.probe()
                 && (direct == Direct.AUTO || udp == Udp.ALWAYS || wireGuard == WireGuard.ALWAYS || mode != Mode.IPIP)) {

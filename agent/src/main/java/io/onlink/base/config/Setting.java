@@ -200,6 +200,10 @@ public enum Setting {
             Form.one("WHEN", "", "auto").scope(INVITED, COMPARED),
             "Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.",
             "Leave it at auto. Use always in a network that never passes IP protocol 4, such as Azure."),
+    UDP_PORTS(
+            Form.one("COUNT", "ports", "1").scope(INVITED_AS_EXTRA, UNREPORTED),
+            "Over how many source ports IPIP in UDP spreads the connections: 1, 2, 4, 8, 16, 32 or 64. More than one needs the guard of nftables.",
+            "16 with udp: always, if one core or a cloud's limit for one flow slows a pair of hosts."),
     WIREGUARD(
             Form.one("WHEN", "", "never").scope(INVITED_AS_EXTRA, COMPARED).init("auto"),
             "Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel does not pass), always, or never.",

@@ -1,6 +1,7 @@
 package io.onlink.cli.setup;
 
 import io.onlink.base.config.AccessRule;
+import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
@@ -60,6 +61,9 @@ final class SettingsAdvice {
     static List<String> likelyMistakes(Config before, Config after) {
         List<String> texts = new ArrayList<>();
         after.seeds().forEach(seed -> seed.warning().ifPresent(texts::add));
+        if (!idlePorts(after).equals(idlePorts(before))) {
+            idlePorts(after).ifPresent(texts::add);
+        }
         List<AccessRule> added = new ArrayList<>(after.allow());
         added.removeAll(before.allow());
         if (!added.isEmpty()) {
@@ -78,6 +82,19 @@ final class SettingsAdvice {
                             + "'; 'onlink members' lists the names, and * stands for all hosts"));
         }
         return texts;
+    }
+
+    /** Why several source ports would not spread the traffic of most pairs. */
+    private static Optional<String> idlePorts(Config config) {
+        if (config.carriers().udpPorts() == 1) {
+            return Optional.empty();
+        }
+        if (config.encrypt() != Config.Encrypt.OFF) {
+            return Optional.of("udp-ports: encryption hides the ports, so an encrypted pair stays one flow");
+        }
+        return Optional.of(
+                        "udp-ports: only pairs that use UDP get several ports; for all pairs, run: onlink set udp=always")
+                .filter(any -> config.carriers().udp() != CarrierSettings.Udp.ALWAYS);
     }
 
     /** The network of the workloads; empty unless an agent runs and has a subnet. */

@@ -16,6 +16,7 @@ import io.onlink.feature.carrier.CarrierKind.Needs;
 import io.onlink.linux.model.Neighbours;
 import io.onlink.linux.model.Via;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -73,12 +74,12 @@ record Direct(Ipv4 source, boolean encrypts, Neighbours neighbours) implements C
 
     /** Allows all peers with this carrier, wherever they are: a peer may see a change of the topology first. */
     @Override
-    public Optional<GuardRule> guardRule(Plan plan) {
+    public List<GuardRule> guardRules(Plan plan) {
         Set<Ipv4> senders = new HashSet<>();
         plan.peers().stream().filter(one -> isOffered(one.peer())).forEach(one -> senders.addAll(one.endpoints()));
         plan.kept().routes().stream()
                 .filter(route -> route.via().form() == Via.Form.GATEWAY)
                 .forEach(route -> senders.add(route.gateway()));
-        return Optional.of(new GuardRule.WithoutTunnel(senders));
+        return List.of(new GuardRule.WithoutTunnel(senders));
     }
 }

@@ -17,6 +17,7 @@ import io.onlink.core.route.plan.Way;
 import io.onlink.feature.carrier.CarrierKind.Needs;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Outer;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,8 +27,10 @@ import java.util.Set;
  * @param always whether this node asks for it on all paths
  * @param fallback whether it serves blocked paths. If not, it serves pairs in which a node asks for it always
  * @param encrypts whether this node encrypts with peers that do
+ * @param ports the number of source ports
  */
-record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, boolean encrypts) implements Carrier {
+record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, boolean encrypts, int ports)
+        implements Carrier {
     private static final Format FORMAT = new Format(3, "udp", 28, Set.of(Family.IPV4), Optional.of(Outer.FOU));
 
     /** For the pairs in which a node has {@code udp: always}. */
@@ -52,7 +55,8 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, bo
                 host.header(),
                 host.config().carriers().udp() == CarrierSettings.Udp.ALWAYS,
                 fallback,
-                host.encrypts());
+                host.encrypts(),
+                host.config().carriers().udpPorts());
     }
 
     @Override
@@ -92,7 +96,8 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, bo
     }
 
     private Device device(Peer peer, PeerLinks links) {
-        return new Device(links.name('u', peer), "ipip", nodeIp, peer.nodeIp(), 0, Outer.FOU.port(), header);
+        int source = ports == 1 ? Device.SOURCE_PORT : 0;
+        return new Device(links.name('u', peer), "ipip", nodeIp, peer.nodeIp(), 0, Outer.FOU.port(), source, header);
     }
 
     /** WireGuard or a relay may have passed its trials first. With ESP, this carrier fails wherever the tunnel does. */
@@ -104,9 +109,11 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, bo
 
     /** An open port receives from any host. */
     @Override
-    public Optional<GuardRule> guardRule(Plan plan) {
-        return !plan.hasUdpPort()
-                ? Optional.empty()
-                : Optional.of(new GuardRule.Shared(Outer.FOU, FORMAT.overhead(), Family.IPV4, ""));
+    public List<GuardRule> guardRules(Plan plan) {
+        if (!plan.hasUdpPort()) {
+            return List.of();
+        }
+        GuardRule arriving = new GuardRule.Shared(Outer.FOU, FORMAT.overhead(), Family.IPV4, "");
+        return ports == 1 ? List.of(arriving) : List.of(arriving, new GuardRule.SourcePorts(Outer.FOU, ports));
     }
 }

@@ -15,6 +15,7 @@ import io.onlink.feature.carrier.CarrierKind.Needs;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.model.Via;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -58,10 +59,11 @@ record SharedGre(Ipv4 nodeIp, OuterHeader header) implements Carrier {
 
     /** The link receives GRE from any host. */
     @Override
-    public Optional<GuardRule> guardRule(Plan plan) {
+    public List<GuardRule> guardRules(Plan plan) {
         return plan.allDevices().stream()
                 .filter(device -> device.name().equals(DEVICE.name()))
-                .findFirst()
-                .map(device -> new GuardRule.Shared(Outer.GRE, FORMAT.overhead(), Family.IPV6, device.name()));
+                .<GuardRule>map(
+                        device -> new GuardRule.Shared(Outer.GRE, FORMAT.overhead(), Family.IPV6, device.name()))
+                .toList();
     }
 }

@@ -36,7 +36,7 @@ public record Device(
      * One port for all flows, so that connection tracking needs one entry for each peer and direction. It is an ephemeral port, as those
      * that the kernel would choose, so a stateful firewall gives the same verdict.
      */
-    private static final int SOURCE_PORT = 55_117;
+    public static final int SOURCE_PORT = 55_117;
 
     /** A link as the agent wants it. */
     public Device(String name, String kind, Ipv4 local, Ipv4 remote, long key, int udpPort, OuterHeader header) {
@@ -68,7 +68,10 @@ public record Device(
         return name + " type " + kind
                 + (isWireGuard() ? "" : isShared() ? " external" : " local " + local + " remote " + remote)
                 + (key == 0 ? "" : " key " + key)
-                + (udpPort == 0 ? "" : " encap fou encap-sport " + sourcePort + " encap-dport " + udpPort)
+                + (udpPort == 0
+                        ? ""
+                        : " encap fou encap-sport " + (sourcePort == 0 ? "auto" : sourcePort) + " encap-dport "
+                                + udpPort)
                 + (header.equals(OuterHeader.DEFAULT) ? "" : " " + header);
     }
 }

@@ -120,6 +120,7 @@ class ConfigReaderTest {
                         "shared-rules: false  # default",
                         "direct: off  # default",
                         "udp: auto  # default",
+                        "udp-ports: 1  # default",
                         "wireguard: never  # default",
                         "relay: off  # default",
                         "relay-limit: 256  # default",
@@ -260,6 +261,7 @@ class ConfigReaderTest {
                         new CarrierSettings(
                                 CarrierSettings.Direct.OFF,
                                 CarrierSettings.Udp.NEVER,
+                                1,
                                 CarrierSettings.Links.PER_PEER,
                                 CarrierSettings.Mode.IPIP,
                                 0,

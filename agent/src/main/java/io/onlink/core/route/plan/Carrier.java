@@ -6,6 +6,7 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.model.WireGuardState;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -78,7 +79,7 @@ public interface Carrier {
     }
 
     /** What the guard has to check for its packets, besides those that arrive on a link for one peer. */
-    default Optional<GuardRule> guardRule(Plan plan) {
-        return Optional.empty();
+    default List<GuardRule> guardRules(Plan plan) {
+        return List.of();
     }
 }

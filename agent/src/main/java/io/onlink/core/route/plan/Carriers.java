@@ -76,8 +76,7 @@ public record Carriers(
                 rules.add(new GuardRule.PeerLink(device.name(), device.remote()));
             }
         }
-        Stream.concat(list.stream(), idle.stream())
-                .forEach(carrier -> carrier.guardRule(plan).ifPresent(rules::add));
+        Stream.concat(list.stream(), idle.stream()).forEach(carrier -> rules.addAll(carrier.guardRules(plan)));
         if (!rules.isEmpty()) {
             rules.add(wholeProbes(plan));
         }

@@ -28,6 +28,14 @@ public sealed interface GuardRule {
     record Shared(Outer outer, int innerOffset, Family inner, String link) implements GuardRule {}
 
     /**
+     * Limits the source ports of the packets that this host sends in UDP. The kernel takes any ephemeral port for an inner flow, and
+     * connection tracking would need an entry for each.
+     *
+     * @param count a power of two
+     */
+    record SourcePorts(Outer outer, int count) implements GuardRule {}
+
+    /**
      * Packets from peers' subnets that arrive without a tunnel.
      *
      * @param nodeIps the only peers whose IPv4 subnets may be the source of such packets; may be empty

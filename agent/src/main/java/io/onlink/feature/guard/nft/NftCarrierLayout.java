@@ -72,6 +72,10 @@ final class NftCarrierLayout {
             new NftChain("received", NftUapi.NF_INET_LOCAL_IN, NftLayout.PRIORITY_LAST);
     private static final NftChain SENT = new NftChain("sent", NftUapi.NF_INET_LOCAL_OUT, NftLayout.PRIORITY_LAST);
 
+    /** Before connection tracking. */
+    private static final NftChain SOURCE_PORTS =
+            new NftChain("source-ports", NftUapi.NF_INET_LOCAL_OUT, NftLayout.PRIORITY_RAW);
+
     private static final NftChain DIRECT_RECEIVED =
             new NftChain("direct-received", NftUapi.NF_INET_PRE_ROUTING, NftLayout.PRIORITY_LAST);
     private static final NftChain DIRECT_SENT =
@@ -151,6 +155,11 @@ final class NftCarrierLayout {
             shared.forEach(layout::checkOuter);
         }
         layout.requireTunnel(content.tunnelOnly());
+        content.rulesOf(GuardRule.SourcePorts.class).forEach(layout::limitSourcePorts);
+        // Even an empty base chain costs each packet time.
+        if (layout.rules.stream().noneMatch(rule -> rule.chain().equals(INNER.name()))) {
+            layout.baseChains.remove(INNER);
+        }
         return new NftTable(
                 layout.baseChains, layout.chains, layout.sets, layout.rules, NftLayout.counters(GuardCounts.NONE));
     }
@@ -209,6 +218,27 @@ final class NftCarrierLayout {
 
     private static NftExpression aboveSmallestMtu(int headers) {
         return compare(Comparison.GTE, HexFormat.of().toHexDigits((short) (Family.IPV6.minMtu() + headers + 1)));
+    }
+
+    /**
+     * Keeps the low bits of the port that the kernel has derived from the inner flow. The range contains {@link Device#SOURCE_PORT}.
+     * Only the tunnel sends without a checksum. The rule writes that 0 again, because nft 1.0 reloads it with a correction of the checksum.
+     */
+    private void limitSourcePorts(GuardRule.SourcePorts rule) {
+        HexFormat hex = HexFormat.of();
+        NftExpression intoRange =
+                NftExpression.mask(hex.toHexDigits((short) (rule.count() - 1)), hex.toHexDigits((short)
+                        (Device.SOURCE_PORT & -rule.count())));
+        baseChains.add(SOURCE_PORTS);
+        add(
+                SOURCE_PORTS.name(),
+                outer(rule.outer())
+                        .then(NftExpression.loadTransport(NftExpression.UDP_CHECKSUM_AT, Short.BYTES))
+                        .then(compare(Comparison.EQ, "0000"))
+                        .then(NftExpression.loadTransport(0, Short.BYTES), intoRange, NftExpression.storeUnchecked(0))
+                        .then(
+                                constant(new byte[Short.BYTES]),
+                                NftExpression.storeUnchecked(NftExpression.UDP_CHECKSUM_AT)));
     }
 
     private void checkOuter(Shared rule) {
