@@ -24,7 +24,8 @@ import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Copies a directory of classes, and replaces {@code invokedynamic} by plain code: lambdas, and {@code equals} and
- * {@code hashCode} of records. Otherwise the JVM generates that code at each start; see docs/internals/architecture.md.
+ * {@code hashCode} of records. Otherwise the JVM generates that code at each start, which is a third of the start.
+ * Stack traces show {@code $$Lambdas}.
  *
  * <p>usage: {@code java Desugar.java FROM TO}
  */

@@ -40,6 +40,9 @@ import java.util.random.RandomGenerator;
  * One node of the mesh: connects its state files, gossip, the loop and the kernel.
  *
  * <p>The daemon and the simulation create it in the same way. They pass different sockets, kernels, disks and clocks.
+ *
+ * <p>The simulation also runs {@code Paths}, {@code SignOfLife} and the key exchange. It has models in place of their threads and
+ * sockets.
  */
 public final class Node {
 

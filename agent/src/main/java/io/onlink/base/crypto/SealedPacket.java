@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>ChaCha20 was chosen over AES-GCM because a JVM without its optimising compiler encrypts five times as fast with
  * it.
+ *
+ * <p>The key id is the first four bytes of the mesh key's SHA-256. It lets hosts change keys one after another without losing
+ * sessions.
  */
 public final class SealedPacket {
     /** Length of a packet without its text. */

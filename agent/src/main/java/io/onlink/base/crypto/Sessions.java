@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replayed packet is never accepted. Within a session the replay window rejects it. Without a session, or after a
  * restart of the receiver, it fails to decrypt or is answered at most with a CHALLENGE, at a limited rate.
+ *
+ * <p>If the CONFIRM is lost, the next message is answered with a new CHALLENGE, once for each sequence number. A packet that is more
+ * than {@link ReplayWindow#MAX_STEP} ahead of the window leads to a new session.
  */
 public final class Sessions {
     /** Maximum number of sessions. A new one replaces the one that was used least recently. */

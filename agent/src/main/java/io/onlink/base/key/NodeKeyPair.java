@@ -45,7 +45,10 @@ public final class NodeKeyPair {
         return key;
     }
 
-    /** The node's WireGuard keys. They are the same in each run, and do not reveal the node key. */
+    /**
+     * The node's WireGuard keys. They are the same in each run, and do not reveal the node key. The private key is the SHA-256 of
+     * "onlink wireguard", a newline and the private node key.
+     */
     public WireGuardKeyPair wireGuard() {
         return new WireGuardKeyPair(Sha256.of("onlink wireguard\n".getBytes(StandardCharsets.US_ASCII), secret));
     }

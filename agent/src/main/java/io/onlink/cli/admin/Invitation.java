@@ -26,7 +26,22 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * What a new host needs to join a mesh, as one line of text. It contains the mesh key. docs/internals/protocol.md has the format.
+ * What a new host needs to join a mesh, as one line of text. It contains the mesh key. docs/internals/protocol.md has an example.
+ *
+ * <ul>
+ *   <li>Commas separate the name of the format, the settings and the checksum. A setting is {@code KEY=VALUE}, as in the settings file.
+ *   <li>{@code key-file}, {@code authority} and {@code grant} have the content of the file in base64. Each {@code allow} is in base64 too.
+ *   <li>{@code sum} is the CRC-32 of everything before {@code ,sum=}, as eight hexadecimal digits. It also marks the end.
+ *   <li>Readers ignore all characters outside the {@link #ALPHABET}, and everything before the name.
+ * </ul>
+ *
+ * <p>With {@code wireguard} or {@code relay}, after a rotation, with an authority or with public addresses, the {@link Extras} come first.
+ * Agents without node keys ignore them, and use the grant without a key. A renewal has a grant that names a node key, but no
+ * {@code node-key}.
+ *
+ * <pre>
+ * onlink-keys-1,names=true,wireguard=auto,relay=auto,retired=c9f1fea2,ask=198.51.100.2:5114,node-key=HEX,grant=BASE64,check=CRC-32,
+ * </pre>
  *
  * @param settings such as {@code seed=172.16.165.33}; a list has one element for each value
  * @param files the contents of the files that {@link #FILES} name
@@ -118,7 +133,10 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
         return values(Setting.SEED).stream().map(Seed::parse).toList();
     }
 
-    /** Version 0.3.0 lists placeholders like addresses. It lists itself first, which shows whether real hosts use their range. */
+    /**
+     * Leaves out the seeds in the range of placeholders, because version 0.3.0 lists them like addresses. It lists itself first. If
+     * that seed is in the range, real hosts use the range, and all seeds stay.
+     */
     public Invitation withoutPlaceholders() {
         Predicate<String> inRange = place ->
                 Seed.parse(place).address().filter(Placeholder.RANGE::contains).isPresent();

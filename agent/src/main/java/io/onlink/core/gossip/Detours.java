@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * The contact is the receiver on the way to the helper, and the sender on the way from it.
+ *
+ * <p>A node that does not hear the other end at all expects more broken paths. So it also uses that helper for all members that it has
+ * not heard lately.
  */
 public final class Detours {
     static final long PATIENCE = Attempt.PATIENCE.toNanos();
@@ -43,9 +46,10 @@ public final class Detours {
 
     private static final int HEADER_BYTES = 16;
 
-    /** Flags: the frame comes from the helper; its sender has got no answer directly. */
+    /** Flag: the frame comes from the helper. */
     private static final int PASSED_ON = 1;
 
+    /** Flag: the frame is a repeated question, so its sender has got no answer directly. */
     private static final int NEEDED = 2;
 
     /** The maximum number of members that are remembered as heard directly, and of those that are remembered otherwise. */

@@ -11,6 +11,8 @@ import java.util.Map;
 /**
  * Finds the runs that a later run of the same host has ended. Only one agent can listen at an address, and a node key signs a higher
  * generation at each start. So the earlier run needs no suspicion.
+ *
+ * <p>The same node key must have signed both claims, and they must have the same address.
  */
 final class EarlierRuns {
     private EarlierRuns() {}

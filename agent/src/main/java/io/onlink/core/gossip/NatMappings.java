@@ -26,6 +26,10 @@ import java.util.stream.Collectors;
  * answer where its packets come from. Other pairs have no direct path, and need a public member as the helper of a detour.
  *
  * <p>Of the driver's thread, except {@link #source}.
+ *
+ * <p>A pair without a direct path sends every frame through one public member, and a repeated frame through up to three. The usual
+ * search for a helper would begin too late, so living hosts would be declared dead. A member with only a private address is tried
+ * directly first, because a VPN may lead there.
  */
 final class NatMappings {
     /** Between two rounds of keepalives, in nanoseconds. */

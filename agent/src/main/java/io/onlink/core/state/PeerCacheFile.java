@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link ChecksummedFormat}; the number of peers (4 bytes), then for each peer the length of its advertisement (2 bytes)
  * and the advertisement as in gossip. Numbers are in network order.
+ *
+ * <p>An empty list is saved only if members have left. Otherwise an isolated host would forget the mesh.
  */
 public final class PeerCacheFile {
     /** The maximum number of peers in the file. */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * network partition find each other again even if all agents were restarted.
  *
  * <p>{@link ChecksummedFormat}; for each address the IP (4 bytes) and the port (2 bytes), in network order.
+ *
+ * <p>No route depends on this file.
  */
 public final class RejoinFile implements RejoinStore {
 

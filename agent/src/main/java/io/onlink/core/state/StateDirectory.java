@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
 public final class StateDirectory implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMinutes(1);
+
+    /** How long a caller waits for a write at most. */
     private static final Duration WRITE_WAIT = Duration.ofSeconds(1);
+
     private static final Duration FLUSH_WAIT = Duration.ofSeconds(2);
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
 

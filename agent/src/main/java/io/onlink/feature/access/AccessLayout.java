@@ -31,7 +31,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The table {@code inet onlink-access} for an {@link AccessPolicy}. docs/internals/access.md gives the reasons. */
+/**
+ * The table {@code inet onlink-access} for an {@link AccessPolicy}. docs/internals/access.md says what holds when.
+ *
+ * <ul>
+ *   <li>It filters in prerouting, so one chain covers the host and all runtimes.
+ *   <li>It selects packets for a LAN only on the links of the mesh, because the node IP can be in that LAN.
+ *   <li>It accepts replies and related packets, so path MTU discovery works.
+ *   <li>It drops, and does not reject. A new peer is admitted a moment after its route, and TCP then tries again.
+ *   <li>It does not have the flag {@code owner}, which would protect it from {@code nft flush ruleset}. It would then end with the agent,
+ *       and a saved firewall would not load.
+ * </ul>
+ */
 final class AccessLayout {
     static final String COUNTER = "denied";
 

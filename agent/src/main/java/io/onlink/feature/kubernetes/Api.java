@@ -21,7 +21,11 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Requests to the API server, one at a time. It obeys Retry-After (RFC 9110 section 10.2.3). Not thread-safe. */
+/**
+ * Requests to the API server, one at a time. It obeys Retry-After (RFC 9110 section 10.2.3). Not thread-safe.
+ *
+ * <p>This small client needs about 20 MiB. A full client library would add about 30 MiB more.
+ */
 final class Api {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int MAX_RETRY_AFTER_SECONDS = 600;

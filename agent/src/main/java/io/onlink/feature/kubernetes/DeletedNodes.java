@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
 /**
  * Finds peers whose agent is silent because their Node was deleted. Their hosts may still answer, which would keep their routes for good.
  * Times are in nanoseconds of a monotonic clock. One thread.
+ *
+ * <p>A peer counts only if it belongs to this cluster, its Node is missing, and this host's own Node exists. Each question names one
+ * Node, so an incomplete list of Nodes cannot remove a route.
  */
 final class DeletedNodes {
     /** Before the first question about a peer, and between two. A restart of an agent is over by then. */

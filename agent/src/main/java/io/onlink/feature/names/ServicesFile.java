@@ -5,7 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Gives dnsmasq the addresses of the services. It works like a {@link RootRequest}, but root's part is a short script in {@code onlink-units}. */
+/**
+ * Gives dnsmasq the addresses of the services. It works like a {@link RootRequest}, but root's part is a short script in
+ * {@code onlink-units}.
+ *
+ * <p>{@code onlink-names.service} checks and copies the file {@code services} of the run directory, and reloads dnsmasq.
+ */
 final class ServicesFile {
     static final String NAME = "services";
     static final String REQUEST = "services.pending";

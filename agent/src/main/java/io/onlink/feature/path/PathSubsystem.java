@@ -53,7 +53,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects {@link Paths} to the loop, to gossip and to the packet guard. Any thread. */
+/**
+ * Connects {@link Paths} to the loop, to gossip and to the packet guard. Any thread.
+ *
+ * <p>Encryption and the host checks also feed {@link Paths} through this class. The loop shares the pairs that this host relays for
+ * with the thread {@code onlink-fallback}, by a lock.
+ */
 public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuestions {
     private static final Logger LOG = LoggerFactory.getLogger(PathSubsystem.class);
 

@@ -16,6 +16,7 @@ final class Damping {
     /** An instance that ends sooner has flapped. */
     private static final long STABLE = TimeUnit.SECONDS.toNanos(15);
 
+    /** How long a flap counts. */
     private static final long MEMORY = TimeUnit.MINUTES.toNanos(2);
 
     /** From this number of flaps on, a new instance waits for {@link #BRIEF}. */

@@ -17,7 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
-/** Follows the instances on this host, and decides which of them the host advertises. Any thread. */
+/**
+ * Follows the instances on this host, and decides which of them the host advertises. Any thread.
+ *
+ * <p>It polls the files of {@code onlink-containers}. Instances get only the room that the rest of the advertisement leaves.
+ */
 public final class LocalServices implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(500);
 

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 /**
  * The IPv4 LANs whose packets are discarded without an error, because they have no gateway now. A program such as a log client connects
  * its UDP socket only once, so that must not fail. Not thread-safe.
+ *
+ * <p>Its flow then works when the gateway is back.
  */
 final class LostLans {
     private List<Peer> before = List.of();

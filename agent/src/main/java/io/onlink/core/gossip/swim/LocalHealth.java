@@ -5,6 +5,8 @@ package io.onlink.core.gossip.swim;
  *
  * <p>A node that is late, or that hears from no member at all, is itself the likely cause of failed probes. It multiplies
  * its own timeouts by the score plus one.
+ *
+ * <p>The time between its probes grows too. Otherwise many starved agents keep each other busy with probes.
  */
 final class LocalHealth {
     /** Highest score. */

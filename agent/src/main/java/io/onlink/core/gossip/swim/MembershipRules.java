@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Between two records of one boot id, the higher incarnation wins. No received record removes a member at once: a report
  * that it is suspect or dead starts a suspicion here, and the member has that time to refute it. The exceptions are a leave
  * with the member's token, and {@link #end}. SWIM trusts all members; these rules also limit what a member can achieve with forged records.
+ *
+ * <p>If two members report different commitments for a third member, this node asks that member itself.
  */
 final class MembershipRules {
     /**

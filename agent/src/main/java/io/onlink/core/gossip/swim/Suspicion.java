@@ -11,7 +11,10 @@ import java.util.Set;
  * memberlist's {@code suspicion.go}).
  */
 final class Suspicion {
-    /** With this many confirmations after the first accusation, the timeout is the minimum. */
+    /**
+     * With this many confirmations after the first accusation, the timeout is the minimum. The four nearest predecessors of the
+     * suspect on the ring ping it for that.
+     */
     static final int CONFIRMATIONS = 3;
 
     private final Set<Long> accusers = new LinkedHashSet<>();

@@ -17,6 +17,9 @@ import java.util.function.Consumer;
 /**
  * Notices that members see this host at another public address than the one that it advertises. Members send their gossip to the
  * advertised address. So they are asked, as in {@link NatProbe}, only while none arrives from outside this host's private network. Of the driver's thread.
+ *
+ * <p>A host that advertises a private address hides it while it asks. Gossip from public addresses then passes any NAT, so it does not
+ * confirm the private address.
  */
 public final class AddressCheck {
     private static final Duration FIRST = Duration.ofSeconds(2);

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * An inbound TCP connection. It carries packets, each preceded by its length in four bytes. Only {@link CallBacks} sends back on it.
  *
  * <p>The connection is closed at the first invalid packet, and if no complete packet arrives in time.
+ *
+ * <p>The first packet is a CONFIRM, which opens the session.
  */
 final class InboundStream extends ByteToMessageDecoder {
     /** Time until the first packet of a member, in seconds. */

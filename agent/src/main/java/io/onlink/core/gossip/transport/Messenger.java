@@ -13,6 +13,9 @@ import java.util.concurrent.Semaphore;
 /**
  * Carries the messages of subsystems between agents, in the sealed sessions of gossip. Each protocol has its own format and signature, and
  * repeats what is lost. Any thread.
+ *
+ * <p>It hands the messages to {@code Delivery}, and limits the size and number of incoming messages. No subsystem gets the sockets of
+ * gossip. Protocols repeat their messages with {@code Retry} or {@code Round}.
  */
 public final class Messenger {
     /** The maximum number of bytes of one type that wait for their receiver's thread. A short message counts as {@link #LEAST_BYTES}. */

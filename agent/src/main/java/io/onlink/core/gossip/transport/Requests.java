@@ -30,6 +30,9 @@ import java.util.stream.Stream;
 /**
  * Asks other agents for a page and answers them, in the sealed sessions of gossip ({@code onlink/v1/report.proto}). Any thread; pages are
  * rendered on a thread of their own.
+ *
+ * <p>Atomix's {@code ClusterCommunicationService} leaves the matching of replies and timeouts to the transport, so it would only add
+ * an adapter to this class.
  */
 public final class Requests implements AutoCloseable {
     /** How long replies are awaited. A command has to end within 3 s. */

@@ -15,7 +15,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Chooses the members that an {@link AddressCheck} asks, and connects it to the sockets. */
+/**
+ * Chooses the members that an {@link AddressCheck} asks, and connects it to the sockets.
+ *
+ * <p>It normally asks only members with a node key. If it hears no public member, it also asks seeds of unknown versions, which may
+ * count the frame as rejected.
+ */
 record Witnesses(GossipSettings settings, GossipSockets sockets, Membership membership) implements AddressCheck.Mesh {
     private static final int MAX_ASKED = 3;
 

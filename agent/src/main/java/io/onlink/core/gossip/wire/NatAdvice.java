@@ -15,6 +15,8 @@ import java.util.Optional;
  * flags (1) | number of neighbours (1) | for each: address (4), port (2) | the obstacle in UTF-8
  * </pre>
  *
+ * <p>Flag 1 is {@code taken}, and flag 2 is {@code usesWireGuard}.
+ *
  * @param taken whether another host has the new host's placeholder
  * @param usesWireGuard whether the member has its WireGuard port open
  * @param neighbours private addresses of hosts behind shared NAT, at most {@value #MAX_NEIGHBOURS}. One may be on the new host's LAN

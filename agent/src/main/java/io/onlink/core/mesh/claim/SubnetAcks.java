@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  *
  * <p>This node acknowledges no subnet that a second host claims or wants. So two choosers that have not heard of each other
  * cannot both get its acknowledgement. An acknowledgement is sent once. If it is lost, the chooser waits for its timer.
+ *
+ * <p>A node that is choosing itself acknowledges too.
  */
 public final class SubnetAcks {
     /** In a larger mesh, a chooser would need a handshake with too many members at once. */

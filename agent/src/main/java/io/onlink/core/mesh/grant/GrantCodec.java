@@ -24,6 +24,8 @@ import java.util.Optional;
  *
  * <p>A node key is five more node IPs, 224.x.x.x to 228.x.x.x, each with three bytes of its fingerprint. No host can have these addresses,
  * so agents without node keys accept the grant, and nobody can take the key out of it.
+ *
+ * <p>Agents without IPv6 refuse an empty list, so a grant without IPv4 subnets has 0.0.0.0/32 in its first part.
  */
 final class GrantCodec {
     private static final int VERSION = 1;

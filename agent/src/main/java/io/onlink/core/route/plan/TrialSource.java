@@ -12,6 +12,9 @@ import java.util.Optional;
  * receiver routes that address through the carrier's link.
  *
  * <p>The addresses are among the highest 128 of the sender's subnet. No link has them.
+ *
+ * <p>A source is the subnet's highest address, with the carrier's number in the last seven bits. Only a peer with the feature bit 16
+ * gets trials from it.
  */
 public final class TrialSource {
     /** In a smaller subnet, a workload could get one of the addresses. */

@@ -16,6 +16,8 @@ import java.util.Optional;
  * sequence (8) | acknowledged (8) | epoch (8) | public key (32) | active (4) | candidate (4) | flags (1)
  * </pre>
  *
+ * <p>The message is repeated until the peer acknowledges it. An idle pair sends nothing.
+ *
  * @param sequence grows with each message of a run, from 1
  * @param acknowledged the newest sequence number of the receiver that the sender has acted on, or 0
  * @param wantsReply whether the sender waits for an acknowledgement

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>It stops encrypting only after the peer has confirmed that it accepts unencrypted packets.
  *   <li>It deletes a receiving key only after the peer has confirmed that it no longer has the sending key.
  * </ol>
+ *
+ * <p>The receiver of a test packet reports whether its kernel has decrypted it. With rule 2, a node points its outgoing policies to
+ * the new SPI, and deletes its old sending key. Rule 3 waits for {@link #ENFORCE_DELAY}, and rule 5 for {@link #RETIRE_DELAY}.
  */
 final class Pair {
     static final long KEY_LIFETIME = TimeUnit.HOURS.toNanos(1);

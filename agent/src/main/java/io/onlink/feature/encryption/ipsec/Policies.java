@@ -6,7 +6,11 @@ import io.onlink.linux.model.Outer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the desired policies for one peer. */
+/**
+ * Collects the desired policies for one peer.
+ *
+ * <p>An outgoing policy names the SPI, because the kernel's choice between two states of the same second is undefined.
+ */
 final class Policies {
     private static final int UDP = 17;
 

@@ -15,7 +15,11 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads {@code struct xfrm_usersa_info}. */
+/**
+ * Writes and reads {@code struct xfrm_usersa_info}.
+ *
+ * <p>States never expire in the kernel, because that would stop traffic while an agent is down.
+ */
 final class StateMessage {
     // Size of the structure, and offsets in it.
     private static final int BYTES = 224;

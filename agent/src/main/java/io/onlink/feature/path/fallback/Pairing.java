@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The offers of this node and one peer. An offer holds until the next one, also while its agent is stopped. So a node keeps a carrier until
  * the peer has said that it no longer sends by it.
+ *
+ * <p>A node sends an offer when it begins or ceases to need WireGuard or a relay. Both nodes set up what either node needs.
  */
 final class Pairing {
 

@@ -13,6 +13,10 @@ import java.util.Optional;
  *  0  'O' 'P'   2  version 1   3  1 probe, 2 reply   4  size   6  heard   8  run   16  number   24  MAC
  * </pre>
  *
+ * <p>The MAC covers all fields and both addresses. A trial of a carrier is a probe with another MAC key. A full-size probe is as large
+ * as the path's assumed MTU and must not be fragmented, so it tests that MTU too. Probes have their own port, because gossip occupies
+ * its port on all addresses where {@code bind} is 0.0.0.0.
+ *
  * @param reply whether it is a reply
  * @param size bytes of the probe's whole IP packet; a reply repeats it
  * @param heard as in {@link ProbeRequest}, from the sender's point of view

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 
 /** The latest runs of {@code onlink forget}. Hosts that return are told of them, so that they do not bring the names back. */
 public final class Forgettings {
+    /** The maximum number of runs that are kept, and passed to a host that joins or returns. */
     static final int MAX_RUNS = 64;
 
     /** The maximum number of names in all runs but the latest. Each host that joins gets them all. */

@@ -27,6 +27,7 @@ import java.util.random.RandomGenerator;
 
 /** Sends an order to many hosts, repeats it, and collects their receipts. */
 public final class Orders {
+    /** An order without a receipt is sent again after this time. */
     private static final Duration REPEAT = Duration.ofMillis(500);
 
     /** 2,500 orders a second: the receipts have to be verified as fast. */

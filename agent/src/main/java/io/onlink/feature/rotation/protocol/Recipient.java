@@ -27,7 +27,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the orders of a coordinator, which may be this host. Each step is on the disk before its receipt goes out. */
+/**
+ * Carries out the orders of a coordinator, which may be this host. Each step is on the disk before its receipt goes out.
+ *
+ * <p>With its promise, it stores the number of the rotation, and refuses lower numbers from then on.
+ */
 public final class Recipient {
     private static final int QUESTIONS_A_SECOND = 5;
 
