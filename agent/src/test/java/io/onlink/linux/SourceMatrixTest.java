@@ -48,7 +48,7 @@ class SourceMatrixTest {
             route add 10.42.3.0/24 via 192.0.2.3
             """;
 
-    /** The link on which a packet arrives, its source, its destination, and whether the host forwards it. The agent has not seen br-ex and docker0. */
+    /** The link on which a packet arrives, its source, its destination, and whether the host forwards it. The agent has not seen br-ex, so not even a reply passes. */
     private static final String PACKETS = """
             eth0  10.42.1.9     10.43.2.2    drops
             eth0  fd42:1::9     fd42:2::2    drops
@@ -58,6 +58,7 @@ class SourceMatrixTest {
             eth1  10.42.1.9     10.42.3.2    drops
             eth0  10.42.1.9     192.0.2.1    drops
             br-ex 10.42.1.8     10.43.2.2    drops
+            mybr0 10.42.1.77    10.43.2.2    drops
             mesh0 10.43.2.2     10.42.1.8    forwards
             br-ex 10.42.1.8     10.43.2.2    drops
             br-1a 10.42.1.8     10.43.2.2    forwards
@@ -116,9 +117,9 @@ class SourceMatrixTest {
                     boolean passed = run("nft reset counter inet behind passed").contains("packets 1 ");
                     assertThat(passed ? "forwards" : "drops").as(line).isEqualTo(words[3]);
                 }
-                assertThat(guard.counts(false).dropped()).containsEntry(DropReason.SPOOFED, 10L);
+                assertThat(guard.counts(false).dropped()).containsEntry(DropReason.SPOOFED, 11L);
                 assertThat(DropLog.read(TableNames.SOURCES))
-                        .hasToString("[10.42.1.8, 10.42.1.9, 192.168.75.20, fd42:1::9]");
+                        .hasToString("[10.42.1.8, 10.42.1.9, 10.42.1.77, 192.168.75.20, fd42:1::9]");
             }
         });
     }

@@ -194,25 +194,31 @@ class WorkloadEdgeTest {
     @Test
     void newNetworkIsTrustedWithoutAnAgent() throws Exception {
         Namespace.inside(() -> {
-            run("ip link del tunl1");
-            store();
+            feed("ip -batch -", """
+                    link del tunl1
+                    link add shop type bridge
+                    link add podman1 type bridge
+                    tuntap add card mode tap
+                    link set card master podman1
+                    """);
+            store("containers shop");
+            run("ip link del shop");
             EarlyWorkloads.read(state).orElseThrow().restore();
             feed("ip -batch -", """
                     link add br-e123456789ab type bridge
                     link add br-ex type bridge
                     link add br-0123456789ab type bridge
-                    tuntap add card mode tap
                     link set card master br-0123456789ab
-                    link add podman0 type bridge
-                    tuntap add card2 mode tap
-                    link set card2 master podman0
+                    link del podman1
                     """);
+            // The table of the last release has no chain for containers.
+            run("nft add table inet onlink-sources");
             EarlyWorkloads.followBridges();
-            assertThat(run("nft list chain inet onlink-dns containers")
-                            .lines()
-                            .map(String::strip)
-                            .filter(line -> line.startsWith("iifname")))
-                    .containsExactly("iifname \"docker0\" accept", "iifname \"br-e123456789ab\" accept");
+            EarlyWorkloads.followBridges();
+            assertThat(run("nft list chain inet onlink-dns containers"))
+                    .containsOnlyOnce("br-e123456789ab")
+                    .contains("shop", "podman2")
+                    .doesNotContain("br-ex", "br-0123456789ab", "podman1");
         });
     }
 }

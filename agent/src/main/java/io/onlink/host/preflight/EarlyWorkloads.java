@@ -187,13 +187,8 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     public static void followBridges() throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
             Dump dump = kernel.dump();
-            String own = dump.links().stream()
-                    .filter(link ->
-                            link.kind().equals("bridge") && !link.ownAddresses().isEmpty())
-                    .map(Link::name)
-                    .findFirst()
-                    .orElse("");
-            ContainerChain.update(BridgePort.containerBridges(dump.links(), own, dump.gateways()));
+            ContainerChain.add(BridgePort.containerBridges(dump.links(), "", dump.gateways())
+                    .names());
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }

@@ -4,6 +4,7 @@ import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.NetlinkConnection;
 import java.util.List;
+import java.util.Map;
 
 /** The chain that accepts the packets from {@link ContainerBridges}. The tables of the name server and of the source check have one each. */
 public final class ContainerChain {
@@ -12,21 +13,32 @@ public final class ContainerChain {
     private ContainerChain() {}
 
     public static List<NftRule> rules(ContainerBridges bridges) {
-        return NftMatch.from(bridges.trusted(), NftExpression.ACCEPT)
+        return rules(bridges.trusted());
+    }
+
+    private static List<NftRule> rules(List<String> bridges) {
+        return NftMatch.from(bridges, NftExpression.ACCEPT)
                 .map(match -> new NftRule(NAME, match.steps()))
                 .toList();
     }
 
-    /** Replaces the rules of this chain in the tables that exist. A runtime can create a bridge while no agent runs. */
-    public static void update(ContainerBridges bridges) throws KernelException {
-        List<NftRule> rules = rules(bridges);
+    /**
+     * Adds these bridges to the tables that have this chain. A runtime can create a bridge while no agent runs. Other bridges stay,
+     * because a boot adds some before they exist.
+     */
+    public static void add(List<String> bridges) throws KernelException {
+        NftTable wanted = new NftTable(List.of(), List.of(NAME), Map.of(), rules(bridges), Map.of());
         try (NetlinkConnection connection = OwnedTable.connect()) {
             for (String table : List.of(TableNames.DNS, TableNames.SOURCES)) {
-                if (OwnedTable.of(connection, table).exists()) {
-                    OwnedTable.transact(connection, table, "update", NftBatch.estimateBytes(rules), batch -> {
-                        batch.start(NftUapi.NFT_MSG_DELRULE, 0).text(NftUapi.NFTA_RULE_CHAIN, NAME);
-                        rules.forEach(batch::rule);
-                    });
+                NftReader reader = new NftReader(connection, NftUapi.NFPROTO_INET, table, true);
+                List<NftRule> missing = reader.hasChain(NAME) ? reader.missingRules(wanted, NAME) : List.of();
+                if (!missing.isEmpty()) {
+                    OwnedTable.transact(
+                            connection,
+                            table,
+                            "update",
+                            NftBatch.estimateBytes(missing),
+                            batch -> missing.forEach(batch::rule));
                 }
             }
         }

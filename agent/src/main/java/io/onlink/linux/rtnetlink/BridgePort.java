@@ -75,7 +75,7 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
             List<Link> links, String own, Collection<Ipv4> underlay, List<String> known) throws KernelException {
         List<Link> candidates = links.stream()
                 .filter(link -> !link.name().equals(own)
-                        && (link.kind().equals("bridge") || ContainerBridges.isDefault(link.name())))
+                        && (link.kind().equals("bridge") || ContainerBridges.isExpected(link.name())))
                 .toList();
         List<Veth> all = candidates.isEmpty() ? List.of() : allLinks();
         Map<String, Integer> indexes = all.stream()
@@ -96,7 +96,7 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
                             || known.contains(link.name())
                             || ports.stream().anyMatch(port -> port.namespace >= 0))) {
                 names.add(link.name());
-            } else if (ContainerBridges.isDefault(link.name())) {
+            } else if (ContainerBridges.isExpected(link.name())) {
                 except.add(link.name());
             }
         }
