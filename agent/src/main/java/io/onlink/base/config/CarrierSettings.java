@@ -161,10 +161,11 @@ public record CarrierSettings(
         }
         if (udpPorts > 1 && (udp == Udp.NEVER || links == Links.PER_PEER)) {
             values.problem(
-                    Setting.UDP_PORTS, "is for IPIP in UDP only; set udp to always with shared links, or remove it");
+                    Setting.UDP_PORTS,
+                    "is for IPIP in UDP only; set udp to always with shared links, or udp-ports to 1");
         }
         if (udpPorts > 1 && (config.guard() == Config.PacketGuard.OFF || config.guard() == Config.PacketGuard.TC)) {
-            values.problem(Setting.UDP_PORTS, "needs the guard of nftables; set guard to auto, or remove udp-ports");
+            values.problem(Setting.UDP_PORTS, "needs the guard of nftables; set guard to auto, or udp-ports to 1");
         }
         if (!config.probe()
                 && (direct == Direct.AUTO || udp == Udp.ALWAYS || wireGuard == WireGuard.ALWAYS || mode != Mode.IPIP)) {

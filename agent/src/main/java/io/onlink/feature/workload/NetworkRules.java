@@ -58,8 +58,8 @@ public final class NetworkRules implements AutoCloseable {
     }
 
     /**
-     * The guard of nftables has the same rules in a chain that packets pass anyway. But a change of the settings can remove them first, so
-     * this table has its own while the kernel really routes loopback addresses.
+     * The guard of nftables has the same rules in a chain that packets pass anyway. After a change of the settings, the guard loses those
+     * rules before this table can get them. So this table has its own rules while the kernel really routes loopback addresses.
      */
     private boolean needsLoopbackRules() throws KernelException {
         return !links.bridge().isEmpty() && (LinkSysctls.routesLoopback(links.bridge()) || !NatTable.seesGuard());

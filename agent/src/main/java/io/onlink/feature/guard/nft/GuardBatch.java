@@ -78,7 +78,7 @@ final class GuardBatch {
         batch.elements(NftUapi.NFT_MSG_NEWSETELEM, NftLayout.OWN, content.own(), NftElement::writePrefix);
     }
 
-    /** Replaces the rules of the layout in an existing table. */
+    /** Replaces the rules of the layout in an existing table. The sets and the peers' rules stay as another version has written them. */
     void renew(NftLayout layout) {
         addChain(NftLayout.FROM_TUNNEL);
         layout.chainNames().forEach(this::flush);

@@ -222,7 +222,8 @@ final class NftCarrierLayout {
 
     /**
      * Keeps the low bits of the port that the kernel has derived from the inner flow. The range contains {@link Device#SOURCE_PORT}.
-     * Only the tunnel sends without a checksum. The rule writes that 0 again, because nft 1.0 reloads it with a correction of the checksum.
+     * The packets of other programs have a checksum, and stay as they are. The tunnel sends the checksum 0.
+     * The rule writes that 0 again, because nft 1.0 reloads it with a correction of the checksum.
      */
     private void limitSourcePorts(GuardRule.SourcePorts rule) {
         HexFormat hex = HexFormat.of();

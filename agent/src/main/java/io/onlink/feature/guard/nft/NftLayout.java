@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  * <p>The chain {@code outer} checks reassembled packets to this host before decapsulation. The chain {@code inner}
  * checks packets from the tunnel before connection tracking. The chain {@code sent} counts packets to peers.
  *
- * <p>The kernel evaluates loads, masks and tests for equality of four bytes inline, and calls a function for each other expression,
+ * <p>The kernel evaluates short loads, tests for equality and masks of four bytes inline. It calls a function for each other expression,
  * also for a verdict (nft_do_chain in {@code net/netfilter/nf_tables_core.c}). So the rules begin with such tests.
  *
  * @param chains the base chains
@@ -59,7 +59,7 @@ import java.util.stream.Stream;
  * @param reloaded the same rules after nft has saved and loaded them. It loads only the bytes that a mask covers
  */
 record NftLayout(List<NftChain> chains, List<NftRule> rules, List<NftRule> reloaded) {
-    /** The capacity of the sets that each packet meets. It holds two full meshes of 10,000 peers, and takes 256 KiB in the kernel. */
+    /** The capacity of the sets that each packet meets. It holds two full meshes of 10,000 peers, and each set takes 256 KiB. */
     private static final int CAPACITY = 24_576;
 
     /** For each peer's node IP the chain with the prefixes behind that peer. */

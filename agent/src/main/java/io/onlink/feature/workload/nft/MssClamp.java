@@ -87,7 +87,7 @@ final class MssClamp {
         if (links.isEmpty()) {
             return List.of();
         }
-        // The kernel tests four bytes without a function call. They have the flag SYN if the packet is TCP.
+        // The kernel masks four bytes without a function call. In TCP, these four bytes contain the flags.
         NftMatch maybeSyn = NftMatch.ANY.then(
                 NftExpression.loadTransport(TCP_FLAGS - 1, Integer.BYTES),
                 NftExpression.mask("00" + SYN + "0000"),
