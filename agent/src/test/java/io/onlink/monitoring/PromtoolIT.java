@@ -32,7 +32,8 @@ class PromtoolIT {
     @Test
     void documentedScrapeConfigurationsAreValid() throws IOException {
         List<String> examples = Pattern.compile("(?s)```yaml\\n(.*?)```")
-                .matcher(Yaml.text(Yaml.GRAFANA.resolve("../docs/monitoring.md")))
+                .matcher(Yaml.text(Yaml.GRAFANA.resolve("../docs/monitoring.md"))
+                        + Yaml.text(Yaml.GRAFANA.resolve("../docs/reference/metrics.md")))
                 .results()
                 .map(found -> found.group(1))
                 .toList();
