@@ -50,7 +50,7 @@ public final class AgentLookup {
         try {
             HostSettings settings = new HostSettings(call);
             boolean service = Service.reads(settings.file()) && agent.isDefault();
-            if (service && Service.state("Result").equals("exit-code")) {
+            if (service && Service.hasFailed()) {
                 return Optional.of(Code.SETTINGS.error("the service has failed" + Service.lastError()));
             }
             if (!settings.exist()) {

@@ -81,6 +81,20 @@ public final class Service {
         return result.succeeded() ? result.output().replaceFirst(".*=", "") : "";
     }
 
+    /** Whether the last agent has ended with an error. The next one may be starting. */
+    public static boolean hasFailed() {
+        return hasFailed(Programs.run("systemctl", "show", "--property=Result,SubState,NRestarts", NAME)
+                .output());
+    }
+
+    /** systemd resets the result at each automatic restart, but counts those restarts. */
+    static boolean hasFailed(String properties) {
+        List<String> lines = properties.lines().toList();
+        return lines.contains("Result=exit-code")
+                || (lines.stream().anyMatch(line -> line.matches("SubState=(running|start.*)"))
+                        && lines.stream().anyMatch(line -> line.matches("NRestarts=[1-9].*")));
+    }
+
     /** Whether the agent has stopped or failed. Asks once, because the state can change between two questions. */
     public static boolean hasEnded() {
         return hasEnded(Programs.run("systemctl", "show", "--property=SubState,Job", NAME)

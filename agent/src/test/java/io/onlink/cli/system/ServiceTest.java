@@ -22,4 +22,16 @@ class ServiceTest {
     void requestedRestartIsNotTheEndOfTheAgent(String systemctlShow, boolean ended) {
         assertThat(Service.hasEnded(systemctlShow.replace(' ', '\n'))).isEqualTo(ended);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Result=exit-code NRestarts=0 SubState=auto-restart, true",
+        "Result=success NRestarts=2 SubState=running, true",
+        "Result=success NRestarts=2 SubState=start, true",
+        "Result=success NRestarts=0 SubState=running, false",
+        "Result=success NRestarts=2 SubState=dead, false"
+    })
+    void failureCountsWhileTheNextAgentStarts(String systemctlShow, boolean failed) {
+        assertThat(Service.hasFailed(systemctlShow.replace(' ', '\n'))).isEqualTo(failed);
+    }
 }
