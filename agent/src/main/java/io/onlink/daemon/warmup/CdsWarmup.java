@@ -16,9 +16,11 @@ import io.onlink.linux.model.Kernel;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URISyntaxException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -46,6 +48,8 @@ public final class CdsWarmup {
 
     /** How long joining and leaving may take. */
     private static final int LIMIT_SECONDS = 20;
+
+    private static final int PORT_ATTEMPTS = 10;
 
     /** A settings file of its own, because this host's settings must not apply. */
     private static final String SETTINGS = "onlink.yaml";
@@ -134,9 +138,17 @@ public final class CdsWarmup {
         }
     }
 
+    /** A port of loopback that is free for both TCP and UDP. */
     private static int freePort() throws IOException {
-        try (DatagramSocket any = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            return any.getLocalPort();
+        for (int attempt = 1; ; attempt++) {
+            try (ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                    DatagramSocket udp = new DatagramSocket(tcp.getLocalSocketAddress())) {
+                return udp.getLocalPort();
+            } catch (BindException taken) {
+                if (attempt == PORT_ATTEMPTS) {
+                    throw taken;
+                }
+            }
         }
     }
 
