@@ -19,6 +19,8 @@ Rows = Iterator[tuple[str, float]]
 
 FIGURES = ["cold", "reboot", "memory", "idle", "late", "status", "scrape", "join", "silent", "frozen", "restore"]
 SETTLE_SECONDS, IDLE_SECONDS, RESTORE_SECONDS = 3, 30, 5
+# Agents still exchange their state and probe their paths for some seconds after the last route.
+START_SECONDS = 20
 STATE_SECONDS = 3  # agents save their peers 5 s after the last change, and SETTLE_SECONDS have passed
 
 
@@ -64,8 +66,10 @@ class Mesh:
         yield "PSS, MiB", median(host.memory_mib("Pss") for host in self.members)
 
     def idle(self) -> Rows:
-        """Bytes include the Ethernet headers."""
-        time.sleep(1)
+        """The first two rows have all that comes before the idle time. Bytes include the Ethernet headers."""
+        self.finish_start()
+        yield "CPU time of the whole start, s", median(host.cpu_seconds() for host in self.members)
+        yield "sent in the whole start, kB", median(host.bytes_sent() for host in self.members) / 1000
         cpu, sent = self.idle_rates()
         yield "idle CPU, first half minute, ms/min", cpu
         yield "sent when idle, B/s", sent
@@ -152,13 +156,20 @@ class Mesh:
         self.wait(lambda: not self.missing_routes(), time.monotonic() + self.timeout, pause=0.1)
 
     def restore(self) -> Rows:
-        """One route is deleted on each of up to three hosts. The time starts before the first `ip route delete`."""
-        time.sleep(1)
-        pairs = list(zip(self.members[:3], self.members[1:] + self.members[:1]))
-        start = time.monotonic()
-        for host, peer in pairs:
+        """One route is deleted on each of up to nine hosts, one after another. Each time starts before its `ip route delete`."""
+        self.finish_start()
+        delays = []
+        for host, peer in zip(self.members[:9], self.members[1:] + self.members[:1]):
+            start = time.monotonic()
             host.ip(f"route delete {peer.subnet}")
-        yield "deleted route restored, s", self.delay(pairs, True, start, RESTORE_SECONDS)
+            delays.append(self.delay([(host, peer)], True, start, RESTORE_SECONDS))
+            if inf in delays:
+                break
+        yield "deleted route restored, s", inf if inf in delays else median(delays)
+
+    def finish_start(self) -> None:
+        """Lets the agents of all systems reach the same age, however early they had their routes."""
+        time.sleep(max(1, self.started_at + START_SECONDS - time.monotonic()))
 
     def idle_rates(self) -> tuple[float, float]:
         """Returns CPU time in ms/min and bytes sent per second."""
