@@ -27,8 +27,14 @@ class AddressIT extends OnHosts {
         assertThat(net.routes(host)).isEmpty();
     }
 
+    /** Until host 1 has joined host 2, it follows a new address without a stop. */
+    private void awaitJoined() {
+        net.awaitMesh(1, 2);
+        await().atMost(Netns.SOON).until(() -> net.onlink(1, "status").contains("view      complete"));
+    }
+
     private void awaitStop(Process agent, String reason) throws Exception {
-        assertThat(agent.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(agent.waitFor(60, TimeUnit.SECONDS)).as(() -> net.log(1)).isTrue();
         assertThat(agent.exitValue()).isEqualTo(69);
         assertThat(net.log(1)).contains(reason);
     }
@@ -91,7 +97,7 @@ class AddressIT extends OnHosts {
         net.agent(2);
         String[] found = {"--subnet", "10.42.1.0/24", "--seed", "172.31.7.2"};
         Process agent = net.start(1, net.agentCommand(1, found));
-        net.awaitRoutes(2, net.routesTo(1));
+        awaitJoined();
         net.ip(1, "addr add 172.31.7.77/24 dev eth0");
         net.ip(1, "addr del 172.31.7.1/24 dev eth0");
         net.ip(1, "addr replace 172.31.7.77/24 dev eth0");
@@ -116,7 +122,7 @@ class AddressIT extends OnHosts {
         Path names = Files.writeString(work.resolve("hosts"), "172.31.7.2 seed.test\n");
         net.environment("ONLINK_JAVA_OPTS", "-Dsun.net.inetaddr.ttl=0");
         Process agent = net.start(1, knowing(names, 1));
-        net.awaitRoutes(2, net.routesTo(1));
+        awaitJoined();
         Files.writeString(names, "");
         net.ip(1, "addr add 172.31.7.77/24 dev eth0");
         net.ip(1, "addr del 172.31.7.1/24 dev eth0");
@@ -146,8 +152,7 @@ class AddressIT extends OnHosts {
     void stoppedAgentHasSavedItsPeers() throws Exception {
         net.agent(2);
         Process agent = net.start(1, net.agentCommand(1, flags(1, "--seed", "172.31.7.2")));
-        net.awaitRoutes(1, net.routesTo(2));
-        await().atMost(Netns.SOON).until(() -> net.onlink(1, "status").contains("view      complete"));
+        awaitJoined();
         agent.destroy();
         assertThat(agent.waitFor(20, TimeUnit.SECONDS)).isTrue();
         assertThat(agent.exitValue()).isEqualTo(143);

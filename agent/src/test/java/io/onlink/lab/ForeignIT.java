@@ -3,6 +3,7 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -151,18 +152,7 @@ class ForeignIT {
     @Tag("slow")
     void hundredThousandForeignRoutesStay() throws Exception {
         hosts(2);
-        StringBuilder batch = new StringBuilder();
-        for (int i = 0; i < 100_000; i++) {
-            batch.append("route add 20.")
-                    .append(i >> 16)
-                    .append('.')
-                    .append(i >> 8 & 255)
-                    .append('.')
-                    .append(i & 255)
-                    .append(" dev eth0 proto static\n");
-        }
-        Path file = Files.writeString(work.resolve("batch"), batch);
-        net.ip(1, "-batch " + file);
+        addForeignRoutes();
         int before = net.ip(1, "route show proto static").hashCode();
         Process first = net.agent(1);
         net.agent(2);
@@ -171,7 +161,7 @@ class ForeignIT {
         net.ip(1, "route del 10.42.2.0/24");
         net.awaitRoutes(1, net.routesTo(2));
         net.ip(1, "route flush proto static");
-        net.ip(1, "-batch " + file);
+        addForeignRoutes();
         net.ip(1, "route del 10.42.2.0/24");
         net.awaitRoutes(1, net.routesTo(2));
         net.onlink(1, "leave");
@@ -180,5 +170,16 @@ class ForeignIT {
         String after = net.ip(1, "route show proto static");
         assertThat(after.lines()).hasSize(100_000);
         assertThat(after.hashCode()).isEqualTo(before);
+    }
+
+    /** Adds 100,000 routes on host 1. On a busy machine, a single command for all of them would exceed its time limit. */
+    private void addForeignRoutes() throws IOException {
+        for (int first = 20; first < 30; first++) {
+            StringBuilder batch = new StringBuilder();
+            for (int i = 0; i < 10_000; i++) {
+                batch.append("route add %d.0.%d.%d dev eth0 proto static\n".formatted(first, i >> 8, i & 255));
+            }
+            net.ip(1, "-batch " + Files.writeString(work.resolve("batch"), batch));
+        }
     }
 }
