@@ -67,8 +67,11 @@ public final class SubnetChoice {
     /** The same if this host has stored it. What members remember may be about an earlier host with this name. */
     private final Optional<Prefix> stored;
 
-    /** Subnets of silent nodes that others still route. They name each one only as long as this node wants it. */
-    private final Set<Prefix> held = new HashSet<>();
+    /**
+     * The subnets that others still route to a silent node or have acknowledged to a chooser, with the name of that node. They name
+     * each subnet only as long as this node wants it.
+     */
+    private final Map<Prefix, NodeName> held = new HashMap<>();
 
     /** The reservations for other hosts that this node has heard of. */
     private final Map<Prefix, Held> reserved = new HashMap<>();
@@ -144,7 +147,7 @@ public final class SubnetChoice {
         } else if (one.age() > 0) {
             reserved.put(one.subnet(), one);
         } else {
-            held.add(one.subnet());
+            held.put(one.subnet(), one.owner());
         }
     }
 
@@ -262,6 +265,12 @@ public final class SubnetChoice {
         int known = members.size();
         members = DuplicateNames.resolve(others).keepers().values();
         grownAt = members.size() > known ? now : grownAt;
+        if (wanted.isEmpty()) {
+            // A member with a subnet needs no other one. An objection that still stands is learned again below.
+            members.stream()
+                    .filter(member -> !member.subnets().isEmpty())
+                    .forEach(member -> held.values().removeIf(member.name()::equals));
+        }
         Set<Prefix> used = used(others, usedHere);
         List<Prefix> rivals = wantedBy(others);
         List<Prefix> stronger = wantedBy(
@@ -329,7 +338,7 @@ public final class SubnetChoice {
             used.add(Prefix.of(other.nodeIp(), 32));
             other.reservations().held().forEach(this::learn);
         }
-        used.addAll(held);
+        used.addAll(held.keySet());
         return used;
     }
 

@@ -193,6 +193,18 @@ class SubnetChoiceTest {
         assertThat(hear(1, wants("a", "10.42.2.0/24"))).isEqualTo("10.42.3.0/24"); // not 10.42.1.0/24 again
     }
 
+    /** Host h has acknowledged the subnet to c, and objects until it hears that c has chosen again. */
+    @Test
+    void lastSubnetIsFreeWhenItsChooserHasAnotherOne() {
+        Advertisement objects = holds("c", FIRST.toString());
+        Advertisement agrees = Claims.one("h 172.16.0.8 10.42.3.0/24");
+        Advertisement settled = Claims.one("c 172.16.0.3 10.42.2.0/24");
+        assertThat(hear(0, A, objects, wants("c", "10.42.2.0/24"))).isEmpty();
+        assertThat(hear(1, A, agrees, wants("c", "10.42.2.0/24"))).isEmpty();
+        assertThat(hear(2, A, objects, settled)).isEmpty();
+        assertThat(hear(3, A, agrees, settled)).isEqualTo(FIRST.toString());
+    }
+
     @Test
     void subnetsOfSilentNodesAreRetriedLast() {
         Advertisement holder = holds("gone", "10.42.0.0/22");
