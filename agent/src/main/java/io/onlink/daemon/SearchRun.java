@@ -40,7 +40,9 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
         // The mesh may have given the subnet to another host while this one was out.
         boolean newcomer = loaded.memory().isInvited()
                 && loaded.state().seniority(loaded.state().subnets()) == 0;
-        if (auto == null || (!renumber && !newcomer && auto.inUse().isPresent())) {
+        // An agent that was stopped during its search has left the contested subnet on the tunnel.
+        boolean gaveUp = renumber || loaded.state().hasSurrendered();
+        if (auto == null || (!gaveUp && !newcomer && auto.inUse().isPresent())) {
             return Optional.of(loaded);
         }
         Workloads.removeFiles(loaded.config());

@@ -3,6 +3,8 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.state.NodeStateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +63,10 @@ class ClaimIT extends OnHosts {
                 host, Netns.LAUNCHER, "renumber", "--run-dir", net.dir(host).toString());
     }
 
-    /** Hosts 1 and 2 have the same subnet, as if they had chosen it while disconnected. Host 2 has a note that must outlast its first run. */
+    /**
+     * Hosts 1 and 2 have the same subnet, as if they had chosen it while disconnected. Host 2 has a note that must outlast its first run.
+     * Host 3 had that subnet too, and its agent was stopped during {@code onlink renumber}.
+     */
     @Test
     void automaticSubnetsDifferAfterRenumbering() throws Exception {
         for (int host = 1; host <= 2; host++) {
@@ -72,6 +77,8 @@ class ClaimIT extends OnHosts {
             Files.writeString(net.dir(host).resolve("seniority"), host + " 10.42.9.0/24 h" + host + "\n");
         }
         Files.writeString(net.dir(2).resolve("access"), "");
+        net.ip(3, "addr add 10.42.9.0/32 dev tunl0");
+        new NodeStateFile(net.dir(3), new NodeName("h3")).surrender();
         for (int host = 1; host <= 3; host++) {
             net.start(
                     host,

@@ -28,6 +28,9 @@ public final class NodeStateFile {
     /** Like {@code seniority}, for the IPv6 subnets. Agents of version 0.1.0 would lose their rank if that file had them. */
     private static final StateFile IPV6_FILE = StateFile.SENIORITY6;
 
+    /** The whole text of {@code seniority} after the node has given up its subnets. */
+    private static final String SURRENDERED = "0";
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeStateFile.class);
 
     private final StateDirectory state;
@@ -116,13 +119,18 @@ public final class NodeStateFile {
         });
     }
 
-    /** This node leaves the mesh, so other nodes may take over its subnets: its next claim starts without seniority. */
+    /** This node gives up its subnets, so other nodes may take them over: its next claim starts without seniority. */
     public void surrender() {
 
         state.now(() -> {
-            write(StateFile.SENIORITY, "0");
+            write(StateFile.SENIORITY, SURRENDERED);
             keepIpv6(0, List.of());
         });
+    }
+
+    /** Whether this node has made no claim since {@link #surrender}. */
+    public boolean hasSurrendered() {
+        return read(StateFile.SENIORITY).equals(SURRENDERED);
     }
 
     private void keepIpv6(long seniority, List<Prefix> subnets) {

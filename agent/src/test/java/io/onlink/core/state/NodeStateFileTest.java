@@ -45,6 +45,17 @@ class NodeStateFileTest {
         assertThat(new NodeStateFile(directory, NAME).nextGeneration()).isEqualTo(42);
     }
 
+    @Test
+    void surrenderLastsUntilTheNextClaim() {
+        NodeStateFile state = new NodeStateFile(directory, NAME);
+        assertThat(state.hasSurrendered()).isFalse();
+        state.surrender();
+        state.keep(2, 0, List.of());
+        assertThat(state.hasSurrendered()).isTrue();
+        state.keep(3, 0, SUBNETS);
+        assertThat(state.hasSurrendered()).isFalse();
+    }
+
     /** With {@code subnet: auto}, a host looks for its subnet again. */
     @Test
     void subnetsOfTheLastClaimAreKnown() throws IOException {
