@@ -3,6 +3,7 @@
 A value is the median over the hosts unless stated otherwise. It is infinite if the time limit was reached.
 """
 
+import random
 import re
 import signal
 import socket
@@ -21,6 +22,7 @@ FIGURES = ["cold", "reboot", "memory", "idle", "late", "status", "scrape", "join
 SETTLE_SECONDS, IDLE_SECONDS, RESTORE_SECONDS = 3, 30, 5
 # Agents still exchange their state and probe their paths for some seconds after the last route.
 START_SECONDS = 20
+SCAN_SECONDS = 2  # the interval at which BIRD reads the routes of the kernel
 STATE_SECONDS = 3  # agents save their peers 5 s after the last change, and SETTLE_SECONDS have passed
 
 
@@ -160,6 +162,8 @@ class Mesh:
         self.finish_start()
         delays = []
         for host, peer in zip(self.members[:9], self.members[1:] + self.members[:1]):
+            # Directly after a repair, a system that scans its routes would always need its whole interval.
+            time.sleep(random.uniform(0, SCAN_SECONDS))
             start = time.monotonic()
             host.ip(f"route delete {peer.subnet}")
             delays.append(self.delay([(host, peer)], True, start, RESTORE_SECONDS))
