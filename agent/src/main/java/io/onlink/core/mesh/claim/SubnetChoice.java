@@ -68,8 +68,8 @@ public final class SubnetChoice {
     private final Optional<Prefix> stored;
 
     /**
-     * The subnets that others still route to a silent node or have acknowledged to a chooser, with the name of that node. They name
-     * each subnet only as long as this node wants it.
+     * The subnets that others still route to a silent node or have acknowledged to a chooser, with the name of that node. The
+     * others name each subnet only as long as this node wants it.
      */
     private final Map<Prefix, NodeName> held = new HashMap<>();
 
@@ -265,8 +265,8 @@ public final class SubnetChoice {
         int known = members.size();
         members = DuplicateNames.resolve(others).keepers().values();
         grownAt = members.size() > known ? now : grownAt;
-        if (wanted.isEmpty()) {
-            // A member with a subnet needs no other one. An objection that still stands is learned again below.
+        if (wanted.isEmpty() || lastResort) {
+            // A member with a subnet needs no other one. If an objection still stands, its sender repeats it.
             members.stream()
                     .filter(member -> !member.subnets().isEmpty())
                     .forEach(member -> held.values().removeIf(member.name()::equals));

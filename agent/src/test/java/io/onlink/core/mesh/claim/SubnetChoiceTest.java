@@ -206,6 +206,14 @@ class SubnetChoiceTest {
     }
 
     @Test
+    void subnetThatIsFreeAgainComesBeforeAReservedOne() {
+        Advertisement settled = Claims.one("c 172.16.0.3 10.42.2.0/24");
+        assertThat(hear(0, holds("c", FIRST.toString()), settled)).isEqualTo("10.42.0.0/24");
+        assertThat(hear(1, reserves(0), settled)).isEqualTo("10.42.0.0/24");
+        assertThat(hear(2, reserves(0), settled)).isEqualTo(FIRST.toString());
+    }
+
+    @Test
     void subnetsOfSilentNodesAreRetriedLast() {
         Advertisement holder = holds("gone", "10.42.0.0/22");
         assertThat(hear(0, holder)).isEmpty();
