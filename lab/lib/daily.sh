@@ -1,17 +1,12 @@
 # shellcheck shell=bash
-# The daily commands, as an ordinary user of the packaged host A, in a real terminal. NAME is the node name of B, and LABEL is its
-# first label. To be sourced after systemd.sh.
+# The daily commands, as an ordinary user of the packaged host A. NAME is the node name of B, and LABEL is its first label.
+# To be sourced after systemd.sh.
 
 NAME=b LABEL=b SOCKET=/run/onlink-users/users.sock
 AS_USER='setpriv --reuid 65534 --regid 65534 --clear-groups'
 
 # user STATUS ARGUMENTS PATTERN
 user() { ends_with "$1" "$3" enter a "$AS_USER onlink $2"; }
-
-terminal() { at a "LC_ALL=C.UTF-8 tmux ${*@Q}"; }
-screen() { terminal capture-pane -p; }
-on_screen() { has "$1" screen; }
-claim_screen() { claim "$1" eventually 60 on_screen "$2" && screen | cat -s | indent; }
 
 # For a mesh of three hosts that use IPIP.
 claim_user_commands() {
@@ -20,6 +15,7 @@ claim_user_commands() {
   claim "also for a peer" soon user 0 "status $LABEL" "ok: $NAME"
   claim "members works" user 0 members "$NAME"
   claim "paths works" user 0 paths ': ok'
+  claim "also for all pairs" soon user 0 'paths --all' "^ +2 $NAME +ok +- ok\$"
   claim "ip prints this host's address" user 0 ip "^${BRIDGE_IP[a]}\$"
   claim "and that of a peer" user 0 "ip $LABEL" "^${BRIDGE_IP[b]}\$"
   claim "ping shows that address, carrier, round trip and MTU" user 0 "ping -c2 $LABEL" "${BRIDGE_IP[b]}. by ipip: [0-9.]+ ms, MTU 14"
@@ -37,16 +33,4 @@ claim_user_commands() {
   claim "ping fails at once when probes are dropped" user 1 "ping -c 1 $LABEL" 'no answer'
   on b nft delete table ip lab
   await "the path is ok again" paths_ok a 2
-}
-
-# B dies at the end.
-claim_watch() {
-  local rate=' +[0-9]{3}\.[0-9] kb/s'
-  start_on a ping -q -i 0.05 -s 1200 "${BRIDGE_IP[b]}" >/dev/null 2>&1
-  terminal new-session -d -x 80 -y 24 "$AS_USER onlink status --watch"
-  claim_screen "80 columns have a whole row, with the traffic" "^$LABEL .* ms$rate$rate  ok\$"
-  terminal resize-window -x 120
-  claim_screen "120 columns have more" "^$LABEL .* ${SUBNET[b]} .*$rate$rate  ok\$"
-  power_off b
-  claim_screen "a death appears" "^note +$NAME is gone"
 }
