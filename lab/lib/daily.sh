@@ -15,7 +15,7 @@ claim_user_commands() {
   claim "also for a peer" soon user 0 "status $LABEL" "ok: $NAME"
   claim "members works" user 0 members "$NAME"
   claim "paths works" user 0 paths ': ok'
-  claim "also for all pairs" soon user 0 'paths --all' "^ +2 $NAME +ok +- ok\$"
+  claim "also for all pairs" soon user 0 'paths --all' "2 $NAME ok  - ok.*6 pass, 0 are bad"
   claim "ip prints this host's address" user 0 ip "^${BRIDGE_IP[a]}\$"
   claim "and that of a peer" user 0 "ip $LABEL" "^${BRIDGE_IP[b]}\$"
   claim "ping shows that address, carrier, round trip and MTU" user 0 "ping -c2 $LABEL" "${BRIDGE_IP[b]}. by ipip: [0-9.]+ ms, MTU 14"
