@@ -271,25 +271,7 @@ public final class MeshApi implements Subsystem {
             return now(response(page, page(new Question(page, 0))));
         }
         if (!member.canBeAsked()) {
-            return now(
-                    switch (member.kind()) {
-                        case DEAD ->
-                            Response.text(
-                                    504,
-                                    name + " is dead: its routes were removed at "
-                                            + member.deadSince().orElseThrow());
-                        case SILENT ->
-                            Response.text(
-                                    504,
-                                    "the agent of " + name + " is silent; run 'systemctl status onlink' on "
-                                            + member.address());
-                        case CHOOSING -> Response.text(409, name + " has no subnet yet; run 'onlink status' there");
-                        default ->
-                            Response.text(
-                                    409,
-                                    name + " runs Onlink " + member.version()
-                                            + ", which cannot be asked; run 'onlink status' there, or upgrade it");
-                    });
+            return now(whyNotAsked(name, member));
         }
         return requests.ask(List.of(member.boot()), new Question(page, 0))
                 .map(answers -> answers.thenApply(byBoot -> {
@@ -300,6 +282,27 @@ public final class MeshApi implements Subsystem {
                                     () -> Response.text(answer.isEmpty() ? 504 : 502, name + ": " + failure(answer)));
                 }))
                 .orElse(now(BUSY));
+    }
+
+    /** The answer for a member that cannot be asked. {@code name} is the user's word for it. */
+    static Response whyNotAsked(String name, MemberStatus member) {
+        return switch (member.kind()) {
+            case DEAD ->
+                Response.text(
+                        504,
+                        name + " is dead: its routes were removed at "
+                                + member.deadSince().orElseThrow());
+            case SILENT ->
+                Response.text(
+                        504,
+                        "the agent of " + name + " is silent; run 'systemctl status onlink' on " + member.address());
+            case CHOOSING -> Response.text(409, name + " has no subnet yet; run 'onlink status' there");
+            default ->
+                Response.text(
+                        409,
+                        name + " runs Onlink " + member.version()
+                                + ", which cannot be asked; run 'onlink status' there, or upgrade it");
+        };
     }
 
     static Response response(Page page, byte[] body) {

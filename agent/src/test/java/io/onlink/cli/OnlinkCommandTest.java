@@ -314,6 +314,11 @@ class OnlinkCommandTest {
         "false, status --check --json, 200 409,     /v1/status.json /v1/check,      1",
         "false, status --check,        200 404 200, /v1/status /v1/check /readyz,   0",
         "false, status --check,        200 404 503, /v1/status /v1/check /readyz,   1",
+        "false, status b --check,      200 200,     /v1/status/b /v1/check/b,       0",
+        "false, status b --check,      200 409,     /v1/status/b /v1/check/b,       1",
+        "false, status b --json,       200,         /v1/status.json/b,              0",
+        "false, members --json,        200,         /v1/members.json,               0",
+        "false, paths --all --json,    200,         /v1/paths.json/all,             0",
     })
     void statusAsksForTheRightPages(boolean atTerminal, String words, String statuses, String pages, int exit)
             throws Exception {
@@ -326,6 +331,39 @@ class OnlinkCommandTest {
         }
         assertThat(printed(out)).isEqualTo("page\n");
         assertThat(printed(err)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"504, b is dead, 69", "409, b cannot be asked, 1"})
+    void statusOfAnotherHostFailsWithTheReason(String status, String reason, int exit) throws Exception {
+        try (OneAnswer agent = new OneAnswer(directory, answers(status, reason))) {
+            assertThat(run("status", "b", "--run-dir=" + directory)).isEqualTo(exit);
+            assertThat(agent.pages()).containsExactly("/v1/status/b");
+        }
+        assertThat(printed(err)).isEqualTo("onlink: " + reason + "\n");
+    }
+
+    @Test
+    void watchRedrawsAfterAFailureUntilTheOutputIsClosed() throws Exception {
+        PrintStream twoScreens = new PrintStream(out, true, StandardCharsets.UTF_8) {
+            @Override
+            public boolean checkError() {
+                return printed(OnlinkCommandTest.this.out).contains("restarting");
+            }
+        };
+        try (OneAnswer agent = new OneAnswer(directory, answers("200", "table")[0], answers("503", "restarting")[0])) {
+            assertThat(run(twoScreens, "status", "--watch", "--run-dir=" + directory))
+                    .isEqualTo(74);
+            assertThat(agent.pages()).hasSize(2).allMatch(page -> page.matches("/v1/watch/[0-9]+"));
+        }
+        assertThat(printed(out)).isEqualTo("table\n\nrestarting\n\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "--check", "--json"})
+    void watchShowsOnlyTheTableOfThisHost(String word) {
+        assertThat(run("status", "--watch", word, "--run-dir=" + directory)).isEqualTo(78);
+        assertThat(printed(err)).contains("--watch shows the table of this host");
     }
 
     @ParameterizedTest

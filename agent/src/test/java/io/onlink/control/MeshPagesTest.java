@@ -6,6 +6,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.crypto.Keyring;
+import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Survey.Host;
@@ -105,6 +106,17 @@ class MeshPagesTest {
                 differs   mesh keys: bb,aa on h2; aa on h1, h3
                 encrypt   require is not safe: it would cut off h4; run 'onlink set encrypt=prefer' there
                 """);
+    }
+
+    @Test
+    void statusSaysWhyAHostCannotBeAsked() {
+        assertThat(MeshApi.whyNotAsked("h7", dead(7)))
+                .isEqualTo(Response.text(504, "h7 is dead: its routes were removed at 2026-01-31T12:00:00Z"));
+        assertThat(MeshApi.whyNotAsked("h6", member(6, Kind.SILENT, PREFER, 0)))
+                .isEqualTo(Response.text(504, "the agent of h6 is silent; run 'systemctl status onlink' on 192.0.2.6"));
+        assertThat(MeshApi.whyNotAsked("h4", member(4, Kind.ALIVE, Set.of(), -1)))
+                .isEqualTo(Response.text(
+                        409, "h4 runs Onlink 0.3.0, which cannot be asked; run 'onlink status' there, or upgrade it"));
     }
 
     @Test
