@@ -56,12 +56,17 @@ public final class Claims {
 
     /** The claim of a short-lived host. */
     public static Advertisement ephemeral(String line) {
+        return offering(line, Feature.EPHEMERAL);
+    }
+
+    /** The claim of a node that advertises this feature. */
+    public static Advertisement offering(String line, Feature feature) {
         Advertisement claim = one(line);
         return new Advertisement(
                 claim.name(),
                 new Run(claim.boot(), 1, 5114, "test", Optional.empty()),
                 new Claim(
                         claim.nodeIp(), claim.subnets(), claim.seniority(), GrantToken.NONE, false, Reservations.NONE),
-                new Capabilities(Set.of(Feature.EPHEMERAL), Attachment.NONE));
+                new Capabilities(Set.of(feature), Attachment.NONE));
     }
 }
