@@ -4,6 +4,8 @@
 
 NAME=b LABEL=b SOCKET=/run/onlink-users/users.sock
 AS_USER='setpriv --reuid 65534 --regid 65534 --clear-groups'
+# The watch shows this for 20 pings of 1,200 bytes a second.
+PING_RATE=' +[0-9]{3}\.[0-9] kb/s'
 
 # user STATUS ARGUMENTS PATTERN
 user() { ends_with "$1" "$3" enter a "$AS_USER onlink $2"; }
@@ -19,6 +21,9 @@ claim_user_commands() {
   claim "ip prints this host's address" user 0 ip "^${BRIDGE_IP[a]}\$"
   claim "and that of a peer" user 0 "ip $LABEL" "^${BRIDGE_IP[b]}\$"
   claim "ping shows that address, carrier, round trip and MTU" user 0 "ping -c2 $LABEL" "${BRIDGE_IP[b]}. by ipip: [0-9.]+ ms, MTU 14"
+  start_on a ping -q -i 0.05 -s 1200 "${BRIDGE_IP[b]}" >/dev/null 2>&1
+  claim "the page of the watch has the traffic of a ping" soon has "^$LABEL .* ms$PING_RATE$PING_RATE  ok\$" page a v1/watch/80
+  stop_process "$STARTED"
   for command in invite leave 'set hold=2m' 'key rotate'; do claim "$command needs root" user 77 "$command" 'as root'; done
   claim "the socket has no such page either" prints a "$AS_USER curl -s -X POST --unix-socket $SOCKET http://agent/v1/leave" 'no such page'
   claim "the user cannot replace the socket" ends_with 1 'Permission denied' enter a "$AS_USER rm $SOCKET"
