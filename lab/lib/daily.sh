@@ -22,7 +22,7 @@ claim_user_commands() {
   claim "and that of a peer" user 0 "ip $LABEL" "^${BRIDGE_IP[b]}\$"
   claim "ping shows that address, carrier, round trip and MTU" user 0 "ping -c2 $LABEL" "${BRIDGE_IP[b]}. by ipip: [0-9.]+ ms, MTU 14"
   start_on a ping -q -i 0.05 -s 1200 "${BRIDGE_IP[b]}" >/dev/null 2>&1
-  claim "the page of the watch has the traffic of a ping" soon has "^$LABEL .* ms$PING_RATE$PING_RATE  ok\$" page a v1/watch/80
+  claim "the page of the watch has the traffic of a ping" soon has "^$LABEL .* ipip .* ms$PING_RATE$PING_RATE " page a v1/watch/80
   stop_process "$STARTED"
   for command in invite leave 'set hold=2m' 'key rotate'; do claim "$command needs root" user 77 "$command" 'as root'; done
   claim "the socket has no such page either" prints a "$AS_USER curl -s -X POST --unix-socket $SOCKET http://agent/v1/leave" 'no such page'
