@@ -153,10 +153,11 @@ class NftGuardTest {
     }
 
     /** A rewrite would lose packets and counters. */
-    @Test
-    void tableOfTheLastReleaseIsUpgradedInPlace() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"/guard/onlink-99ede2ba.nft", "/guard/onlink-71243628.nft"})
+    void tableOfAnEarlierReleaseIsUpgradedInPlace(String table) throws Exception {
         inside(guard -> {
-            try (var in = Objects.requireNonNull(getClass().getResourceAsStream("/guard/onlink-99ede2ba.nft"))) {
+            try (var in = Objects.requireNonNull(getClass().getResourceAsStream(table))) {
                 String saved = new String(in.readAllBytes(), StandardCharsets.UTF_8);
                 Namespace.feed("nft -f -", saved.replaceFirst("packets 0", "packets 7"));
             }

@@ -1,0 +1,154 @@
+package io.onlink.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.inet.Prefix;
+import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.Holder;
+import io.onlink.core.gossip.wire.AdvertisementCodec;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Identity;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
+import io.onlink.feature.names.ResolverFiles;
+import io.onlink.host.preflight.EarlyWorkloads;
+import io.onlink.linux.model.ContainerBridges;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Table;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** These tests read what 0.6.0 has stored and sent, and write the same bytes. */
+class Released060FormatsTest {
+    private final StateDirectory recorded = StateDirectory.of(Recorded060.STATE);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void reservedSubnetsSurviveUpgradeAndDowngrade() {
+        var reserved = ListFile.reserved(recorded).last();
+        assertThat(reserved)
+                .map(Object::toString)
+                .containsExactly(
+                        "h3 172.31.7.3 10.42.3.0/24",
+                        "h3 172.31.7.3 fd42:0:0:300::/64",
+                        "h2 172.31.7.2 10.42.2.0/24",
+                        "h2 172.31.7.2 fd42:0:0:200::/64");
+
+        ListFile.reserved(StateDirectory.of(directory)).keepNow(reserved);
+        assertSameBytes("reserved");
+    }
+
+    @Test
+    void bootAfterAnUpgradeConnectsTheWorkloads() throws Exception {
+        EarlyWorkloads stored =
+                EarlyWorkloads.read(Recorded060.STATE.toAbsolutePath()).orElseThrow();
+        Config config = stored.config();
+        assertThat(config.subnets()).containsExactly(Prefix.parse("10.42.1.0/24"), Prefix.parse("fd42:0:0:100::/64"));
+        assertThat(config.overlay()).containsExactly(Prefix.parse("10.42.0.0/16"), Prefix.parse("fd42::/48"));
+        assertThat(config.bridge()).contains("mybr0");
+        assertThat(List.of(config.masquerade(), config.forwardRules(), config.ipForward(), config.dns()))
+                .containsOnly(true);
+        assertThat(stored.bridges()).isEqualTo(new ContainerBridges(List.of("backend"), List.of("docker0")));
+
+        // The lines about bridges need a kernel, so WorkloadEdgeTest writes those lines.
+        Dump noLinks = new Dump(List.of(), Table.EMPTY, Set.of(), false, false);
+        assertThat(EarlyWorkloads.lines(config, config.subnets(), noLinks, List.of()))
+                .isEqualTo(ListFile.workloads(recorded).last().stream()
+                        .filter(line -> line.startsWith("--"))
+                        .toList());
+    }
+
+    @Test
+    void takeoverContinuesAfterAnUpgrade() throws IOException {
+        FactsFile facts = new FactsFile(recorded);
+        assertThat(facts.get(FactsFile.Fact.TAKEOVER)).containsExactly("tunl0");
+
+        FactsFile copy = new FactsFile(StateDirectory.of(directory));
+        for (FactsFile.Fact fact : List.of(FactsFile.Fact.CARD, FactsFile.Fact.MACHINE, FactsFile.Fact.TAKEOVER)) {
+            copy.write(fact, facts.get(fact));
+        }
+        assertSameBytes("facts");
+    }
+
+    @Test
+    void authorityRemembersWhatItHasGranted() throws Exception {
+        List<Holder> granted = new AuthorityDirectory(Recorded060.STATE).list();
+        assertThat(granted)
+                .map(holder -> holder.name() + " " + holder.addresses() + " " + holder.prefixes())
+                .containsExactly(
+                        "h1 [172.31.7.1, 198.19.77.34] [10.42.1.0/24, fd42:0:0:100::/64]",
+                        "h2 [172.31.7.2, 198.19.125.116] [10.42.2.0/24, fd42:0:0:200::/64]",
+                        "web-* [] [10.42.32.0/19, fd42:0:0:2000::/51]",
+                        "h2 [172.31.7.2, 198.19.125.116] [10.42.2.0/24, 192.168.7.0/24, fd42:0:0:200::/64]");
+        assertThat(granted.get(1).key())
+                .isPresent()
+                .isEqualTo(advertisement("services").key());
+        assertThat(granted.get(2).key()).isEmpty();
+
+        AuthorityDirectory copy = new AuthorityDirectory(directory);
+        for (Holder holder : granted) {
+            copy.add(holder);
+        }
+        assertSameBytes("grants");
+    }
+
+    @Test
+    void servicesOfAPeerAreRecognized() throws IOException {
+        assertThat(advertisement("services").attachment().instances())
+                .map(instance -> instance.service() + " " + instance.addresses())
+                .containsExactly(
+                        "db [10.42.2.1, fd42:0:0:200::1]",
+                        "web [10.42.2.1, fd42:0:0:200::1]",
+                        "web [10.42.2.7]",
+                        "web [10.42.2.8, fd42::200:0:0:1:8]");
+    }
+
+    @Test
+    void newHostIsHeardWithBothWantedSubnets() throws IOException {
+        Advertisement chooser = advertisement("chooser");
+        assertThat(chooser.features()).contains(Feature.KNOWS_RESERVATIONS);
+        assertThat(chooser.reservations().wanted()).contains(Prefix.parse("10.42.2.0/24"));
+        assertThat(chooser.reservations().wantedIpv6()).contains(Prefix.parse("fd42:0:0:200::/64"));
+    }
+
+    @Test
+    void newHostLearnsTheAgesOfReservedSubnets() throws IOException {
+        assertThat(advertisement("reserved").reservations().held())
+                .map(held -> held.owner() + " " + held.subnet() + " " + held.age())
+                .containsExactly(
+                        "h2 10.42.2.0/24 2", "h2 fd42:0:0:200::/64 1", "h3 10.42.3.0/24 4", "h3 fd42:0:0:300::/64 3");
+    }
+
+    @Test
+    void namesCommandUnderstandsTheRunningAgent() throws IOException {
+        String page = Files.readString(Recorded060.WIRE.resolve("dns.json"));
+        ResolverFiles files = ResolverFiles.parse(page);
+        assertThat(files.settings()).contains("addn-hosts=/run/onlink-dns/services\n", "local=/42.10.in-addr.arpa/\n");
+        assertThat(files.servers()).contains("rev-server=10.42.2.0/24,10.42.2.0\n");
+        assertThat(files.json()).isEqualTo(page);
+    }
+
+    /** Decodes a recorded advertisement, and checks that this version encodes the same bytes before the signature. */
+    private static Advertisement advertisement(String name) throws IOException {
+        byte[] signed = Recorded060.advertisement(name);
+        Advertisement decoded = AdvertisementCodec.decode(signed);
+        assertThat(AdvertisementCodec.encode(decoded))
+                .isEqualTo(Arrays.copyOf(signed, signed.length - Identity.SIGNATURE_FIELD));
+        return decoded;
+    }
+
+    private void assertSameBytes(String file) {
+        assertThat(directory.resolve(file)).hasSameBinaryContentAs(Recorded060.STATE.resolve(file));
+    }
+}
