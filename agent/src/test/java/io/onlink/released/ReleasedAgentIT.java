@@ -32,7 +32,7 @@ class ReleasedAgentIT {
             }
             assertJsonOfCommands(net);
             connectTunnels(net);
-            net.agent(2);
+            net.agent(2, "--service=db");
             Process agent = started(net, "--access=enforce", "--allow=h2:tcp/5432");
             assertJsonFields(net);
             assertVerdict(net, 5432, "allowed");

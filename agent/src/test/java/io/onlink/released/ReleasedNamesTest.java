@@ -9,6 +9,7 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.core.status.Code;
+import io.onlink.feature.services.Listing;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.metrics.MetricTable;
 import java.io.ByteArrayInputStream;
@@ -37,7 +38,7 @@ class ReleasedNamesTest {
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)$");
 
     private static final Pattern SWITCHES = Pattern.compile(
-            "--(all|apply|brief|check|dry-run|fix|force|json|keep-key|metrics|open-firewall|watch|yes)");
+            "--(all|apply|brief|check|dry-run|fix|force|grants|json|keep-key|metrics|open-firewall|renew|watch|yes)");
 
     /** If {@code reset --yes} overlooked the unknown flag, it would reset the machine that runs the tests. */
     private static final Pattern NOT_RUN = Pattern.compile("onlink (authority .*|reset --yes|.* -h|.* --help)");
@@ -194,6 +195,12 @@ class ReleasedNamesTest {
     void changesInTheHistory() {
         assertThat(Stream.of(HistoryEvent.What.values()).map(HistoryEvent.What::word))
                 .containsAll(Released.names("history-changes.txt"));
+    }
+
+    @Test
+    void statesOfServiceInstances() {
+        assertThat(Stream.of(Listing.State.values()).map(Listing.State::label))
+                .containsAll(Released.names("service-states.txt"));
     }
 
     @Test
