@@ -32,7 +32,20 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Runs reconcile passes: reads the kernel's state, compares it with the desired one and applies the difference. */
+/**
+ * Makes the kernel's links and routes match the peers.
+ *
+ * <p>The reconciler keeps no list of what it has installed. Each pass reads the whole state from the kernel, computes
+ * the desired state, and applies the difference. So the same code adds a new peer, repairs a deleted route, and
+ * continues after a crash. The usual mistake is to write to the kernel when an event arrives: that change is lost if
+ * the write fails, or if another program undoes it.
+ *
+ * <p>The order of the steps in {@link #reconcile} protects the traffic. The packet guard and IPsec cover a peer before
+ * its route exists, and until that route is gone. An unreachable route is added first and deleted last, so that no
+ * packet follows the default route in between.
+ *
+ * <p>Only the loop's thread uses this class.
+ */
 public final class Reconciler {
     /** Up to this number of peers, routes are plain. Beyond it, nexthop objects make changes faster. */
     public static final int MAX_PLAIN_PEERS = 1000;
@@ -46,14 +59,14 @@ public final class Reconciler {
     private Carriers carriers = Carriers.PLAIN;
     private UnreachableRoutes unreachable = UnreachableRoutes.NONE;
 
-    /** Whether the mesh was larger than {@link #maxPlainPeers} at any time in this run. */
+    /** This flag stays set once the mesh has had more than {@link #maxPlainPeers} peers in this run of the agent. */
     private boolean largeMesh;
 
     private boolean tunnelUp;
     private List<Hop> hops = List.of();
 
     /**
-     * A reconciler for one kernel.
+     * Creates a reconciler, which changes nothing until its first pass.
      *
      * @param maxPlainPeers with more peers, routes use nexthop objects if the kernel supports them
      */
@@ -64,19 +77,19 @@ public final class Reconciler {
         this.protections = List.copyOf(protections);
     }
 
-    /** Uses these carriers instead of the tunnel alone. Call it before the first pass. */
+    /** Lets the passes choose among these carriers, and not only the IPIP tunnel. Call it before the first pass. */
     public Reconciler with(Carriers others) {
         carriers = others;
         return this;
     }
 
-    /** Keeps these unreachable routes too. Call it before the first pass. */
+    /** Lets the passes maintain these unreachable routes too. Call it before the first pass. */
     public Reconciler with(UnreachableRoutes routes) {
         unreachable = routes;
         return this;
     }
 
-    /** Takes the hosts that lose their routes in the next pass. See {@link UnreachableRoutes#departed} and {@link DevicePlan#expelled}. */
+    /** Announces the hosts that lose their routes in the next pass. An expelled host loses its links with them. */
     public void departed(Map<NodeName, Departure> hosts) {
         unreachable.departed(hosts);
         if (hosts.values().stream().anyMatch(Departure::isExpulsion)) {
@@ -89,24 +102,29 @@ public final class Reconciler {
         }
     }
 
-    /** When unused links, unused ports or stuck WireGuard peers need the next pass, in nanoseconds. */
+    /** Returns when unused links, unused ports or stuck WireGuard peers need a pass, in monotonic nanoseconds. */
     public OptionalLong dueAt() {
         return LongStream.concat(devicePlan.dueAt().stream(), stuckPeers.deadlines())
                 .reduce((a, b) -> a - b < 0 ? a : b);
     }
 
-    /** Whether the last pass repaired the packet guard after another program had changed it. */
+    /** Returns whether the last pass repaired the packet guard after another program had changed it. */
     public boolean filterRepaired() {
         return protections.stream().anyMatch(Protection::repaired);
     }
 
-    /** See {@link Protection#relaysFor}. */
+    /** Returns whether this host forwards the peer's packets to another member, as their relay. */
     public boolean relaysFor(Peer peer) {
         return peer.subnets().stream()
                 .anyMatch(subnet -> protections.stream().anyMatch(one -> one.relaysFor(subnet.tunnelAddress())));
     }
 
-    /** Runs one pass without knowledge of paths. It deletes no links of carriers. */
+    /** Returns whether the tunnel was up with its address when the kernel was last read, even by a failed pass. */
+    public boolean tunnelUp() {
+        return tunnelUp;
+    }
+
+    /** Runs one pass without the results of probes. Such a pass deletes no links of carriers. */
     public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
             throws KernelException {
         return reconcile(admit, mayDelete, PathFacts.NONE, OptionalLong.empty());
@@ -116,123 +134,60 @@ public final class Reconciler {
      * Runs one pass.
      *
      * @param admit selects the peers to route to, given this host's addresses and links
-     * @param mayDelete which of our routes may be deleted if no peer wants them
+     * @param mayDelete says which of Onlink's routes may be deleted if no peer wants them
      * @param now a monotonic time in nanoseconds; empty to keep unused links
      * @throws KernelException if the kernel could not be read or changed at all; the next pass can continue
      */
     public ReconcileResult reconcile(
             Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete, PathFacts facts, OptionalLong now)
             throws KernelException {
-        Dump dump = dump();
-        List<Change> applied = new ArrayList<>();
-        List<Failure> failures = new ArrayList<>();
-        ensure(dump);
-        if (configureLinks(dump, applied, failures)) {
-            dump = dump();
-            // The guard must also cover links that have just come up.
-            ensure(dump);
+        Pass pass = new Pass(facts, now);
+        pass.bringUpLinks();
+        pass.planFor(admit);
+        List<Change> spareUnreachable = pass.addUnreachableRoutes();
+        if (pass.canRoute) {
+            pass.protectPeers();
+            pass.prepareCarriers();
         }
-        PeerView view = admit.apply(dump);
-        Plan plan = Plan.of(
-                carriers,
-                settings,
-                facts,
-                view,
-                dump,
-                UnreachableRoutes.withPlaceholders(unreachable.desired(dump, view), dump, view));
-        List<Change> spare = addUnreachable(dump, plan, applied, failures);
-        int tunnelMtu = dump.link(settings.tunnel()).map(Link::mtu).orElse(0);
-        boolean up = tunnelUp;
-        if (up) {
-            for (Protection protection : protections) {
-                protection.widen(plan);
-            }
-            dump = configureDevices(dump, plan, tunnelMtu, applied, failures);
-            List<Change> wireGuard = WireGuardPlan.configure(
-                    dump, plan, now.isEmpty() ? Set.of() : stuckPeers.due(dump, plan, facts, now.getAsLong()));
-            apply(wireGuard, applied, failures);
-            dump = wireGuard.isEmpty() ? dump : dump();
+        Table desired = pass.chooseRoutes();
+        if (pass.canRoute) {
+            List<Route> leftOver = pass.writeRoutes(desired, mayDelete);
+            pass.deleteUnusedCarriers(leftOver);
+            pass.unprotectFormerPeers(leftOver);
         }
-        List<Hop> chosen = plan.hops(carriers, settings, facts, dump);
-        // Those who compare this pass with the last one then need not read every hop.
-        hops = chosen.equals(hops) ? hops : chosen;
-        // Never back to plain routes in the same run: a mesh near the limit would rewrite all its routes repeatedly.
-        largeMesh |= view.peers().size() > maxPlainPeers;
-        Table desired = DesiredTable.of(hops, dump, largeMesh && dump.nexthopObjects());
-        if (up) {
-            apply(RouteDiff.between(dump.table(), desired, mayDelete), applied, failures);
-            List<Route> remaining = remaining(dump.table(), desired, applied, failures);
-            WireGuardPlan.Deletions unused = WireGuardPlan.delete(dump, plan, remaining);
-            apply(unused.now(), applied, failures);
-            List<Change> deletions = now.isEmpty()
-                    ? List.of()
-                    : devicePlan.delete(
-                            dump,
-                            plan.devices().keySet(),
-                            remaining,
-                            unused.later(),
-                            DevicePlan.PeerUse.of(dump, view.peers(), facts, carriers),
-                            now.getAsLong());
-            apply(deletions, applied, failures);
-            plan = (deletions.isEmpty() ? plan : plan.over(dump(), carriers)).keeping(remaining);
-            narrow(plan);
-        }
-        apply(spare, applied, failures);
-        int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
-        if (view.absent().isEmpty()) {
-            return new ReconcileResult(view, plan, dump, desired, applied, failures, up, hops, workloadMtu);
-        }
-        // Probes, status and metrics are about peers only.
-        Set<NodeName> absent = view.absent().stream().map(Peer::name).collect(Collectors.toSet());
-        List<Hop> ofPeers =
-                hops.stream().filter(hop -> !absent.contains(hop.peer().name())).toList();
-        return new ReconcileResult(
-                view, plan.without(absent), dump, desired, applied, failures, up, ofPeers, workloadMtu);
+        pass.apply(spareUnreachable);
+        return pass.result(desired);
     }
 
-    /** Returns the deletions. They come last, so that no packet follows the default route before its own route is there. */
-    private List<Change> addUnreachable(Dump dump, Plan plan, List<Change> applied, List<Failure> failures)
-            throws KernelException {
-        Map<Boolean, List<Change>> changes = Stream.concat(
-                        UnreachableRoutes.changes(dump, plan.unreachable()).stream(),
-                        UnreachableRoutes.changesOfSinks(dump, tunnelUp ? unreachable.sinks() : Set.of()).stream())
-                .collect(Collectors.partitioningBy(
-                        change -> change instanceof Change.SetUnreachable route && route.present()));
-        apply(changes.getOrDefault(true, List.of()), applied, failures);
-        failures.removeIf(UnreachableRoutes::isHarmless);
-        return changes.getOrDefault(false, List.of());
-    }
-
-    private void ensure(Dump dump) throws KernelException {
+    /**
+     * Removes Onlink's routes and nexthop objects, the carriers' links and the tunnel's address, for {@code onlink
+     * leave}. The address stays if another program added it, or has routes that depend on it. Tunnel and bridge stay,
+     * because other programs may use them. The bridge's address stays too: it is the default gateway of the workloads.
+     *
+     * @return the changes that the kernel has refused
+     */
+    public List<Failure> withdraw() throws KernelException {
+        Pass pass = new Pass(PathFacts.NONE, OptionalLong.empty());
+        Dump dump = pass.dump;
+        List<Change> changes = new ArrayList<>(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
+        changes.addAll(DevicePlan.deleteAll(dump));
+        dump.link(settings.tunnel())
+                .map(Link::ownAddresses)
+                .orElse(List.of())
+                .forEach(address -> changes.add(new Change.DeleteAddress(settings.tunnel(), address)));
+        // The unreachable routes go last, because the kernel answers probes as long as it has links and address.
+        changes.addAll(UnreachableRoutes.deleteAll(dump));
+        pass.apply(changes);
+        List<Route> leftOver = pass.leftOver(Table.EMPTY);
+        pass.plan = Plan.EMPTY.over(dump, carriers);
         for (Protection protection : protections) {
-            protection.follow(dump);
-            protection.ensure(Plan.EMPTY.keeping(dump.table().all()));
+            protection.ensure(pass.plan.keeping(leftOver));
         }
+        pass.unprotectFormerPeers(leftOver);
+        return pass.failures;
     }
 
-    private void narrow(Plan plan) throws KernelException {
-        for (int i = protections.size() - 1; i >= 0; i--) {
-            protections.get(i).narrow(plan);
-        }
-    }
-
-    /** Creates the links of carriers, then configures those that exist. Returns the kernel's state after that. */
-    private Dump configureDevices(Dump before, Plan wanted, int tunnelMtu, List<Change> applied, List<Failure> failures)
-            throws KernelException {
-        Dump dump = before;
-        Set<Change> tried = new HashSet<>();
-        while (true) {
-            List<Change> plan = new ArrayList<>(DevicePlan.create(dump, wanted.devices(), settings, tunnelMtu));
-            plan.removeAll(tried);
-            if (!tried.addAll(plan)) {
-                return dump;
-            }
-            apply(plan, applied, failures);
-            dump = dump();
-        }
-    }
-
-    private Dump dump() throws KernelException {
+    private Dump readKernel() throws KernelException {
         Dump dump = kernel.dump();
         tunnelUp = dump.link(settings.tunnel())
                 .filter(link -> link.up() && settings.tunnelAddresses().stream().allMatch(link::has))
@@ -240,94 +195,201 @@ public final class Reconciler {
         return dump;
     }
 
-    /** Whether the tunnel was up with its address when the kernel was last read, even if that pass failed later. */
-    public boolean tunnelUp() {
-        return tunnelUp;
-    }
+    /** A pass has the steps of {@link #reconcile}, and the results that each step leaves for the following ones. */
+    private final class Pass {
+        private final PathFacts facts;
+        private final OptionalLong now;
+        private final List<Change> applied = new ArrayList<>();
+        private final List<Failure> failures = new ArrayList<>();
 
-    /** Configures the tunnel and the bridge; false if there was nothing to change. */
-    private boolean configureLinks(Dump dump, List<Change> applied, List<Failure> failures) throws KernelException {
-        List<Change> plan = new ArrayList<>(LinkPlan.between(dump, settings));
-        carriers.header()
-                .filter(header -> dump.link(settings.tunnel())
-                        .map(link -> link.kind().equals("ipip")
-                                && !link.tunnel().header().equals(header))
-                        .orElse(true))
-                .ifPresent(header -> plan.add(new Change.SetHeader(settings.tunnel(), header)));
-        if (carriers.list().stream().anyMatch(carrier -> carrier.needsTrial() && !carrier.isFallback())
-                && dump.link(settings.tunnel())
-                        .filter(link ->
-                                link.kind().equals("ipip") && !link.tunnel().loose())
-                        .isPresent()) {
-            plan.add(new Change.SetLooseFilter(settings.tunnel()));
-        }
-        int up = plan.indexOf(new Change.SetUp(settings.tunnel()));
-        if (up > 0) {
-            // A new tunnel must be filtered before it is up.
-            apply(plan.subList(0, up), applied, failures);
-            ensure(dump);
-        }
-        apply(plan.subList(Math.max(up, 0), plan.size()), applied, failures);
-        return !plan.isEmpty();
-    }
+        /** A step that changes links reads the kernel again, because routes refer to links by their index. */
+        private Dump dump = readKernel();
 
-    /**
-     * Removes our routes, our nexthop objects, the carriers' links and the tunnel's address, for {@code onlink leave}. The address stays if
-     * another program added it or has routes that depend on it. Tunnel and bridge stay, because other programs may use them,
-     * and so does the bridge's address: it is the default gateway of the workloads.
-     *
-     * @return the refused changes
-     */
-    public List<Failure> withdraw() throws KernelException {
-        Dump dump = kernel.dump();
-        List<Change> changes = new ArrayList<>(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
-        changes.addAll(DevicePlan.deleteAll(dump));
-        dump.link(settings.tunnel())
-                .map(Link::ownAddresses)
-                .orElse(List.of())
-                .forEach(address -> changes.add(new Change.DeleteAddress(settings.tunnel(), address)));
-        // Last, because the kernel answers the peers' probes as long as it has links and address.
-        changes.addAll(UnreachableRoutes.deleteAll(dump));
-        List<Change> applied = new ArrayList<>();
-        List<Failure> failures = new ArrayList<>();
-        apply(changes, applied, failures);
-        Plan plan = Plan.EMPTY.over(dump, carriers).keeping(remaining(dump.table(), Table.EMPTY, applied, failures));
-        for (Protection protection : protections) {
-            protection.ensure(plan);
-        }
-        narrow(plan);
-        return failures;
-    }
+        private PeerView view = PeerView.EMPTY;
+        private Plan plan = Plan.EMPTY;
+        private int tunnelMtu;
+        private boolean canRoute;
 
-    /** Our routes that are still in the kernel although they are not desired. */
-    private static List<Route> remaining(Table before, Table desired, List<Change> applied, List<Failure> failures) {
-        Set<Route> deleted = new HashSet<>();
-        applied.forEach(change -> {
-            if (change instanceof Change.DeleteRoute delete) {
-                deleted.add(delete.route());
+        Pass(PathFacts facts, OptionalLong now) throws KernelException {
+            this.facts = facts;
+            this.now = now;
+        }
+
+        /** Configures the tunnel and the bridge. The packet guard filters a new tunnel before that tunnel is up. */
+        void bringUpLinks() throws KernelException {
+            restoreProtections();
+            List<Change> changes = linkChanges();
+            int up = Math.max(0, changes.indexOf(new Change.SetUp(settings.tunnel())));
+            if (up > 0) {
+                apply(changes.subList(0, up));
+                restoreProtections();
             }
-        });
-        // After a failure an old route may still be there in place of the desired one.
-        List<Route> others = new ArrayList<>(failures.isEmpty() ? desired.besides(before.routes()) : before.routes());
-        others.addAll(failures.isEmpty() ? desired.besides(before.standby()) : before.standby());
-        others.removeAll(deleted);
-        // The routes for the sources of trials have destinations of their own.
-        others.removeAll(failures.isEmpty() ? new HashSet<>(desired.standby()) : Set.of());
-        return others;
-    }
+            if (!changes.isEmpty()) {
+                apply(changes.subList(up, changes.size()));
+                dump = readKernel();
+                restoreProtections();
+            }
+            tunnelMtu = dump.link(settings.tunnel()).map(Link::mtu).orElse(0);
+            canRoute = tunnelUp;
+        }
 
-    private void apply(List<Change> changes, List<Change> applied, List<Failure> failures) throws KernelException {
-        if (changes.isEmpty()) {
-            return;
+        private void restoreProtections() throws KernelException {
+            for (Protection protection : protections) {
+                protection.follow(dump);
+                protection.ensure(Plan.EMPTY.keeping(dump.table().all()));
+            }
         }
-        List<Failure> refused = kernel.apply(changes);
-        failures.addAll(refused);
-        if (refused.isEmpty()) {
-            applied.addAll(changes);
-            return;
+
+        private List<Change> linkChanges() {
+            List<Change> changes = new ArrayList<>(LinkPlan.between(dump, settings));
+            Link tunnel = dump.link(settings.tunnel()).orElse(null);
+            var header = carriers.header().orElse(null);
+            if (tunnel != null && !tunnel.kind().equals("ipip")) {
+                return changes;
+            }
+            if (header != null && (tunnel == null || !tunnel.tunnel().header().equals(header))) {
+                changes.add(new Change.SetHeader(settings.tunnel(), header));
+            }
+            boolean hasTrials = carriers.list().stream().anyMatch(one -> one.needsTrial() && !one.isFallback());
+            if (hasTrials && tunnel != null && !tunnel.tunnel().loose()) {
+                changes.add(new Change.SetLooseFilter(settings.tunnel()));
+            }
+            return changes;
         }
-        Set<Change> refusedChanges = new HashSet<>();
-        refused.forEach(failure -> refusedChanges.add(failure.change()));
-        changes.stream().filter(change -> !refusedChanges.contains(change)).forEach(applied::add);
+
+        void planFor(Function<Dump, PeerView> admit) {
+            view = admit.apply(dump);
+            Set<Prefix> blocked = UnreachableRoutes.withPlaceholders(unreachable.desired(dump, view), dump, view);
+            plan = Plan.of(carriers, settings, facts, view, dump, blocked);
+        }
+
+        /** Adds the missing unreachable routes. Returns the other changes to such routes, which end the pass. */
+        List<Change> addUnreachableRoutes() throws KernelException {
+            Map<Boolean, List<Change>> changes = Stream.concat(
+                            UnreachableRoutes.changes(dump, plan.unreachable()).stream(),
+                            UnreachableRoutes.changesOfSinks(dump, canRoute ? unreachable.sinks() : Set.of()).stream())
+                    .collect(Collectors.partitioningBy(
+                            change -> change instanceof Change.SetUnreachable route && route.present()));
+            apply(changes.getOrDefault(true, List.of()));
+            failures.removeIf(UnreachableRoutes::isHarmless);
+            return changes.getOrDefault(false, List.of());
+        }
+
+        void protectPeers() throws KernelException {
+            for (Protection protection : protections) {
+                protection.widen(plan);
+            }
+        }
+
+        /** Creates and configures the links of carriers, and then the peers of WireGuard. */
+        void prepareCarriers() throws KernelException {
+            // A link can be configured only when it exists, so each round plans again. No change is tried twice.
+            Set<Change> tried = new HashSet<>();
+            List<Change> changes;
+            do {
+                changes = new ArrayList<>(DevicePlan.create(dump, plan.devices(), settings, tunnelMtu));
+                changes.removeAll(tried);
+                tried.addAll(changes);
+                applyAndRead(changes);
+            } while (!changes.isEmpty());
+            applyAndRead(WireGuardPlan.configure(
+                    dump, plan, now.isEmpty() ? Set.of() : stuckPeers.due(dump, plan, facts, now.getAsLong())));
+        }
+
+        Table chooseRoutes() {
+            List<Hop> chosen = plan.hops(carriers, settings, facts, dump);
+            // An unchanged list keeps its identity, so observers can compare two passes without reading every hop.
+            hops = chosen.equals(hops) ? hops : chosen;
+            // A mesh near the limit would otherwise rewrite all its routes whenever a host joins or leaves.
+            largeMesh |= view.peers().size() > maxPlainPeers;
+            return DesiredTable.of(hops, dump, largeMesh && dump.nexthopObjects());
+        }
+
+        /** Adds, replaces and deletes routes. Returns Onlink's routes that stay although they are not desired. */
+        List<Route> writeRoutes(Table desired, Predicate<Prefix> mayDelete) throws KernelException {
+            apply(RouteDiff.between(dump.table(), desired, mayDelete));
+            return leftOver(desired);
+        }
+
+        List<Route> leftOver(Table desired) {
+            Table before = dump.table();
+            List<Route> routes = new ArrayList<>();
+            if (failures.isEmpty()) {
+                routes.addAll(desired.besides(before.routes()));
+                routes.addAll(desired.besides(before.standby()));
+                // The routes for the sources of trials have destinations of their own.
+                routes.removeAll(new HashSet<>(desired.standby()));
+            } else {
+                // After a failure, an old route may still be there in place of the desired route.
+                routes.addAll(before.routes());
+                routes.addAll(before.standby());
+            }
+            Set<Route> deleted = new HashSet<>();
+            for (Change change : applied) {
+                if (change instanceof Change.DeleteRoute delete) {
+                    deleted.add(delete.route());
+                }
+            }
+            routes.removeAll(deleted);
+            return routes;
+        }
+
+        void deleteUnusedCarriers(List<Route> leftOver) throws KernelException {
+            WireGuardPlan.Deletions unused = WireGuardPlan.delete(dump, plan, leftOver);
+            apply(unused.now());
+            if (now.isEmpty()) {
+                return;
+            }
+            DevicePlan.PeerUse use = DevicePlan.PeerUse.of(dump, view.peers(), facts, carriers);
+            List<Change> deletions =
+                    devicePlan.delete(dump, plan.devices().keySet(), leftOver, unused.later(), use, now.getAsLong());
+            if (!deletions.isEmpty()) {
+                apply(deletions);
+                plan = plan.over(readKernel(), carriers);
+            }
+        }
+
+        /** Removes the rules and policies that no route needs any more, in the opposite order of their creation. */
+        void unprotectFormerPeers(List<Route> leftOver) throws KernelException {
+            plan = plan.keeping(leftOver);
+            for (int i = protections.size() - 1; i >= 0; i--) {
+                protections.get(i).narrow(plan);
+            }
+        }
+
+        /** Describes the pass for probes, status and metrics. The result omits the absent hosts. */
+        ReconcileResult result(Table desired) {
+            int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
+            if (view.absent().isEmpty()) {
+                return new ReconcileResult(view, plan, dump, desired, applied, failures, canRoute, hops, workloadMtu);
+            }
+            Set<NodeName> absent = view.absent().stream().map(Peer::name).collect(Collectors.toSet());
+            List<Hop> ofPeers = hops.stream()
+                    .filter(hop -> !absent.contains(hop.peer().name()))
+                    .toList();
+            return new ReconcileResult(
+                    view, plan.without(absent), dump, desired, applied, failures, canRoute, ofPeers, workloadMtu);
+        }
+
+        private void applyAndRead(List<Change> changes) throws KernelException {
+            if (!changes.isEmpty()) {
+                apply(changes);
+                dump = readKernel();
+            }
+        }
+
+        void apply(List<Change> changes) throws KernelException {
+            if (changes.isEmpty()) {
+                return;
+            }
+            List<Failure> refused = kernel.apply(changes);
+            failures.addAll(refused);
+            if (refused.isEmpty()) {
+                applied.addAll(changes);
+                return;
+            }
+            Set<Change> refusedChanges = refused.stream().map(Failure::change).collect(Collectors.toSet());
+            changes.stream().filter(change -> !refusedChanges.contains(change)).forEach(applied::add);
+        }
     }
 }
