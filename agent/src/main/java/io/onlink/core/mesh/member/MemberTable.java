@@ -7,6 +7,9 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations.Held;
 import io.onlink.core.mesh.member.Departure.Cause;
+import io.onlink.core.mesh.member.PeerRecord.Absent;
+import io.onlink.core.mesh.member.PeerRecord.Alive;
+import io.onlink.core.mesh.member.PeerRecord.Silent;
 import io.onlink.core.mesh.member.PeerState.Event;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,20 +29,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers, each in one {@link PeerState}. That comment explains the states, and only {@link #move} changes them.
+ * The table decides which peers have routes. {@link PeerState} explains the states and the events that change them.
  *
- * <p>Owned by the agent's thread. Times are arguments, in nanoseconds of a monotonic clock.
+ * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
 public final class MemberTable {
-
-    /** How long cached peers have to be heard by gossip before their hosts are asked. Each thousand of them adds a second. */
+    /** Gossip has this long to hear the cached peers before their hosts are asked, and a second for each thousand. */
     static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** With fewer peers than this, silence is enough to remove one: no other peer may be left to hear. */
+    /** With fewer peers than this, silence is enough to remove a peer, because no other peer may be left to hear. */
     static final int FEW = 3;
 
     /**
-     * The settings that the rule depends on.
+     * These settings decide how long a silent peer keeps its routes.
      *
      * @param hold how long a peer stays whose host answers on the underlay only
      * @param holdLimitsTunnel whether {@code hold} limits hosts that answer through the tunnel too
@@ -49,28 +51,28 @@ public final class MemberTable {
     public record Policy(
             Duration hold, boolean holdLimitsTunnel, boolean keepWhenIsolated, Predicate<Advertisement> credible) {}
 
-    /** What the rest of the agent knows about a peer. */
+    /** The table asks the rest of the agent about a peer through this interface. */
     public interface Evidence {
-        /** Whether only the tunnel leads to the peer, and no answer has come through it yet. */
+        /** Returns whether only the tunnel leads to the peer, and no answer has come through the tunnel yet. */
         boolean isUntried(NodeName name);
 
-        /** The peer with those of its subnets that have routes; empty if none has. */
+        /** Returns the peer with those of its subnets that have routes, or nothing if no subnet has a route. */
         default Optional<Peer> accepted(NodeName name) {
             return Optional.empty();
         }
 
-        /** How the peer can be asked after the loss of its routes; empty if it cannot. */
+        /** Returns how the peer's host can be asked after the loss of its routes, or nothing if there is no way. */
         default Optional<Absence> absence(NodeName name) {
             return Optional.empty();
         }
 
-        /** Whether an absent peer has left, was removed, or may have only a deleted mesh key. */
+        /** Returns whether an absent peer has left, was removed, or may have only a deleted mesh key. */
         default boolean mustNotReturn(Advertisement claim) {
             return false;
         }
     }
 
-    /** A peer has entered a state, or stays silent for another reason. */
+    /** A peer has entered a state, or stays silent for another reason than before. */
     public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
 
     private final Policy policy;
@@ -79,15 +81,13 @@ public final class MemberTable {
     private final Evidence evidence;
     private final HeardRuns runs;
     private final HeldSubnets subnets;
-
-    /** All that the table keeps of a peer that is gone. */
     private final ReservedSubnets reserved;
 
-    /** The alive, silent and absent peers. They are mostly in the order of names, as gossip reports them. That saves sorting. */
+    /** The map has the alive, silent and absent peers. Gossip reports them by name, and that order saves sorting. */
     private final Map<NodeName, PeerRecord> records = new LinkedHashMap<>();
 
-    private final QuestionQueue silent = new QuestionQueue();
-    private final QuestionQueue absent = new QuestionQueue();
+    private final QuestionQueue<Silent> silent = new QuestionQueue<>();
+    private final QuestionQueue<Absent> absent = new QuestionQueue<>();
     private final List<Change> changes = new ArrayList<>();
     private final Map<NodeName, Departure> departures = new HashMap<>();
 
@@ -96,7 +96,7 @@ public final class MemberTable {
     private @Nullable NodeName lastAnswerOf;
     private int left;
 
-    /** Whether nothing was heard since the last question that left a peer isolated. */
+    /** The last question found this host isolated, and no peer has been heard since. Questions are rarer then. */
     private boolean alone;
 
     public MemberTable(Policy policy, KeyProofs proofs, ReservedSubnets reserved, Evidence evidence) {
@@ -109,44 +109,52 @@ public final class MemberTable {
         this.runs = new HeardRuns(policy.credible());
     }
 
-    private void move(PeerRecord peer, PeerState next, PeerState.Reason reason) {
-        changes.add(new Change(peer.name(), peer.state, next, reason));
-        if (next == PeerState.FORMER) {
+    /** Puts a peer into the state of its new record. */
+    private void enter(PeerRecord next, PeerState.Reason reason) {
+        noteChange(next.name(), records.put(next.name(), next), next.state, reason);
+        if (next instanceof Silent peer) {
+            silent.add(peer);
+        } else if (next instanceof Absent peer) {
+            absent.add(peer);
+        }
+    }
+
+    /** Takes a peer out of the table, as gone or former. */
+    private void drop(PeerRecord peer, PeerState state, PeerState.Reason reason) {
+        if (state == PeerState.FORMER) {
             reserved.free(peer.name()::equals);
-        } else if (peer.state.hasRoutes() && !next.hasRoutes()) {
-            evidence.accepted(peer.name()).ifPresent(reserved::reserve);
         }
-        peer.state = next;
-        silent.include(peer, next == PeerState.SILENT);
-        absent.include(peer, next == PeerState.ABSENT);
-        if (next == PeerState.GONE || next == PeerState.FORMER) {
-            records.remove(peer.name());
-        } else {
-            records.put(peer.name(), peer);
+        noteChange(peer.name(), records.remove(peer.name()), state, reason);
+    }
+
+    private void noteChange(NodeName name, @Nullable PeerRecord before, PeerState next, PeerState.Reason reason) {
+        changes.add(new Change(name, before == null ? PeerState.FORMER : before.state, next, reason));
+        if (before instanceof Silent peer) {
+            silent.remove(peer);
+        } else if (before instanceof Absent peer) {
+            absent.remove(peer);
         }
-        if (reason instanceof Silence silence) {
-            peer.silence = silence;
-        } else if (reason instanceof Departure departure) {
-            departures.put(peer.name(), departure);
+        if (reason instanceof Departure departure) {
+            departures.put(name, departure);
         }
     }
 
     /**
-     * Starts with the peers of the previous run. They stay until they are heard or asked, and for {@code maxAge} at most if
-     * neither is possible.
+     * Starts with the peers that the agent has stored before its restart. They stay until they are heard or asked, and
+     * for {@code maxAge} at most if neither is possible.
      */
     public void restore(Collection<Advertisement> peers, Duration maxAge, long now) {
         cachedUntil = now + maxAge.toNanos();
         for (Advertisement claim : peers) {
-            PeerRecord peer = new PeerRecord(claim);
-            fallSilent(peer, now);
+            Silent peer = new Silent(claim, now);
             peer.cached = true;
             peer.askAt = now + GRACE.plusSeconds(peers.size() / 1000).toNanos();
+            enter(peer, Silence.ASKED);
             proofs.restored(claim);
         }
     }
 
-    /** Takes in what gossip knows. */
+    /** Updates the states of all peers from gossip's list of running agents and announced leaves. */
     public void gossip(MembershipSnapshot snapshot, long now) {
         Map<NodeName, Advertisement> alive = runs.update(snapshot.alive());
         for (PeerRecord peer : snapshot.left().isEmpty() ? List.<PeerRecord>of() : routed().toList()) {
@@ -166,20 +174,19 @@ public final class MemberTable {
         unheard.forEach(peer -> vacant.add(peer.claim.nodeIp()));
         alive.values().forEach(one -> vacant.remove(one.nodeIp()));
         for (PeerRecord peer : unheard) {
-            if (peer.state == PeerState.ALIVE) {
-                fallSilent(peer, now);
-            }
             if (runs.hasLeft(peer.claim)) {
                 endRoutes(peer, Cause.LEFT, now);
             } else if (!vacant.contains(peer.claim.nodeIp()) && !peer.claim.hasPlaceholder()) {
                 endRoutes(peer, Cause.REPLACED, now);
+            } else if (peer instanceof Alive) {
+                enter(new Silent(peer.claim, now), Silence.ASKED);
             }
         }
     }
 
     private void hear(Advertisement run) {
-        PeerRecord peer = records.computeIfAbsent(run.name(), name -> new PeerRecord(run));
-        Advertisement before = peer.state.hasRoutes() ? peer.claim : run;
+        PeerRecord peer = routed(run.name());
+        Advertisement before = peer == null ? run : peer.claim;
         Advertisement claim = runs.follow(before, run).orElse(null);
         if (claim == null) {
             return;
@@ -188,16 +195,17 @@ public final class MemberTable {
             subnets.claimsNothing(before, claim);
             evidence.accepted(claim.name()).filter(any -> !claim.isEphemeral()).ifPresent(reserved::reserve);
         }
-        peer.claim = claim;
-        alone &= peer.state != PeerState.SILENT;
-        if (peer.state != PeerState.ALIVE) {
-            move(peer, PeerState.ALIVE, Event.HEARD);
+        alone &= !(peer instanceof Silent);
+        if (!(peer instanceof Alive)) {
+            enter(new Alive(claim), Event.HEARD);
+        } else if (!isSameObject(claim, before)) {
+            records.put(claim.name(), new Alive(claim));
         }
     }
 
-    private void fallSilent(PeerRecord peer, long now) {
-        peer.beginSilence(now);
-        move(peer, PeerState.SILENT, Silence.ASKED);
+    @SuppressWarnings("ReferenceEquality") // Gossip reports an unchanged claim as the same object.
+    private static boolean isSameObject(Advertisement one, Advertisement other) {
+        return one == other;
     }
 
     /** Ends the routes of an alive or silent peer. */
@@ -208,87 +216,117 @@ public final class MemberTable {
         if (cause != Cause.LEFT && cause != Cause.REMOVED) {
             subnets.remember(peer.claim);
         }
-        Departure why = new Departure(cause, cause == Cause.NO_ANSWER ? peer.answeredAt : now);
-        if (peer.claim.isEphemeral() || !(why.isDeath() || cause == Cause.EXPELLED)) {
-            move(peer, PeerState.FORMER, why);
-        } else {
-            move(peer, cause == Cause.NO_ANSWER && beginAbsence(peer, now) ? PeerState.ABSENT : PeerState.GONE, why);
+        Departure why = new Departure(cause, now);
+        boolean expected = !peer.claim.isEphemeral() && (why.isDeath() || cause == Cause.EXPELLED);
+        if (expected) {
+            evidence.accepted(peer.name()).ifPresent(reserved::reserve);
         }
+        if (cause == Cause.NO_ANSWER && peer instanceof Silent unanswered) {
+            why = new Departure(cause, unanswered.answeredAt);
+            if (expected && beginAbsence(unanswered, why, now)) {
+                return;
+            }
+        }
+        drop(peer, expected ? PeerState.GONE : PeerState.FORMER, why);
     }
 
-    /** Returns false if the peer cannot be asked any more, or may have only a deleted mesh key. */
-    private boolean beginAbsence(PeerRecord peer, long now) {
-        Optional<Absence> how = absent.size() < Absence.MAX_PEERS
-                        && proofs.unprovenSince(peer.claim).isEmpty()
-                ? evidence.absence(peer.name())
-                : Optional.empty();
-        if (how.isPresent()) {
-            peer.holdSince = OptionalLong.of(peer.holdSince.orElse(peer.silentSince));
-            long ofHold = policy.holdLimitsTunnel()
-                    ? peer.holdSince.getAsLong() + policy.hold().toNanos() - now
-                    : Long.MAX_VALUE;
-            peer.beginAbsence(how.get(), now + Math.min(ofHold, Absence.LIMIT.toNanos()), now);
+    /** Makes a silent peer absent. Returns false if its host cannot be asked, or may have only a deleted mesh key. */
+    private boolean beginAbsence(Silent peer, Departure why, long now) {
+        if (absent.size() >= Absence.MAX_PEERS
+                || proofs.unprovenSince(peer.claim).isPresent()) {
+            return false;
         }
-        return how.isPresent();
+        Absence how = evidence.absence(peer.name()).orElse(null);
+        if (how == null) {
+            return false;
+        }
+        long holdSince = peer.holdSince.orElse(peer.silentSince);
+        long length = Absence.LIMIT.toNanos();
+        if (policy.holdLimitsTunnel()) {
+            length = Math.min(length, holdSince + policy.hold().toNanos() - now);
+        }
+        peer.holdSince = OptionalLong.of(holdSince);
+        enter(new Absent(peer, how, now + length, now), why);
+        return true;
     }
 
     /**
-     * Takes in what came of asking a peer's host. Results about another run of its agent are ignored.
+     * Applies the result of a question to a peer's host. A result is ignored if the peer's agent has restarted since.
      *
      * @return whether a route or the status may have to change
      */
     public boolean answered(NodeName name, long boot, Reachability answer, long now) {
-        PeerRecord peer = records.get(name);
-        if (peer == null || peer.claim.boot() != boot) {
+        PeerRecord record = records.get(name);
+        if (record == null || record.claim.boot() != boot) {
             return false;
         }
-        return switch (peer.state) {
-            case SILENT -> peer.askedAt.isPresent() && answeredWhileSilent(peer, answer, now);
-            // The loop has to remove the routes before they can return.
-            case ABSENT -> !departures.containsKey(name) && answeredWhileAbsent(peer, answer, now);
-            default -> false;
-        };
+        if (record instanceof Silent peer && peer.askedAt.isPresent()) {
+            return answeredWhileSilent(peer, answer, now);
+        }
+        // The loop has to remove the routes of an absent peer before they can return.
+        if (record instanceof Absent peer && !departures.containsKey(name)) {
+            return answeredWhileAbsent(peer, answer, now);
+        }
+        return false;
     }
 
-    private boolean answeredWhileSilent(PeerRecord peer, Reachability answer, long now) {
+    private boolean answeredWhileSilent(Silent peer, Reachability answer, long now) {
         boolean yielded = peer.yieldsLans;
-        boolean isGateway = !peer.claim.attachment().lans().isEmpty();
         if (answer == Reachability.LATE) {
-            peer.yieldsLans = isGateway;
+            peer.yieldsLans = isGateway(peer);
             return peer.yieldsLans != yielded;
         }
-        Silence found = closeQuestion(peer, answer).orElse(null);
-        peer.yieldsLans |= isGateway && found == Silence.UNTRIED;
-        Silence judged = found == null
-                ? null
-                : keyExpiry.judge(peer.claim, found, peer.silentSince, now).orElse(null);
-        if (judged == null) {
-            endRoutes(peer, found == null ? Cause.NO_ANSWER : Cause.EXPELLED, now);
-        } else if (!updateHold(peer, judged, now)) {
-            endRoutes(peer, judged == Silence.UNTRIED ? Cause.NO_ANSWER : Cause.EXPIRED, now);
-        } else if (judged != peer.silence) {
-            move(peer, PeerState.SILENT, judged);
-        } else {
-            return peer.yieldsLans != yielded;
+        PeerState.Reason verdict = judge(peer, answer, now);
+        if (verdict instanceof Departure departure) {
+            endRoutes(peer, departure.cause(), now);
+            return true;
         }
-        return true;
+        if (verdict instanceof Silence silence && silence != peer.silence) {
+            peer.silence = silence;
+            changes.add(new Change(peer.name(), PeerState.SILENT, PeerState.SILENT, silence));
+            return true;
+        }
+        return peer.yieldsLans != yielded;
     }
 
-    /** See {@link Silence#after}. */
-    private Optional<Silence> closeQuestion(PeerRecord peer, Reachability answer) {
+    private static boolean isGateway(PeerRecord peer) {
+        return !peer.claim.attachment().lans().isEmpty();
+    }
+
+    /** Returns a {@link Silence} if the peer keeps its routes after this answer, and otherwise a {@link Departure}. */
+    private PeerState.Reason judge(Silent peer, Reachability answer, long now) {
+        Optional<Silence> found = closeQuestion(peer, answer);
+        if (found.isEmpty() && !evidence.isUntried(peer.name())) {
+            return new Departure(Cause.NO_ANSWER, now);
+        }
+        peer.yieldsLans |= found.isEmpty() && isGateway(peer);
+        Optional<Silence> withKey = keyExpiry.judge(peer.claim, found.orElse(Silence.UNTRIED), peer.silentSince, now);
+        if (withKey.isEmpty()) {
+            return new Departure(Cause.EXPELLED, now);
+        }
+        Silence silence = withKey.get();
+        noteSilence(peer, silence, now);
+        if (peer.holdSince.isPresent() && isHoldOver(peer.holdSince.getAsLong(), now)) {
+            return new Departure(silence == Silence.UNTRIED ? Cause.NO_ANSWER : Cause.EXPIRED, now);
+        }
+        return silence;
+    }
+
+    /** Ends the open question to the peer's host. Returns why the routes stay, or nothing if the host seems dead. */
+    private Optional<Silence> closeQuestion(Silent peer, Reachability answer) {
         boolean othersAnswer = lastAnswerAt.isPresent()
                 && !peer.name().equals(lastAnswerOf)
                 && lastAnswerAt.getAsLong() - peer.askedAt.orElseThrow() >= 0;
         peer.askedAt = OptionalLong.empty();
         Optional<Silence> found = Silence.after(answer, !keepsRoutesAlone() || othersAnswer);
-        // A failed question does not slow the next ones while gossip holds peers alive.
+        // A failed question does not slow the next questions while gossip holds peers alive.
         alone = found.equals(Optional.of(Silence.ISOLATED))
                 && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
-        return found.isEmpty() && evidence.isUntried(peer.name()) ? Optional.of(Silence.UNTRIED) : found;
+        return found;
     }
 
-    /** Records whether the peer's host has answered. Returns false if the peer has used up its {@code hold}. */
-    private boolean updateHold(PeerRecord peer, Silence known, long now) {
+    /** Records whether the peer's host has answered, and starts or stops the peer's {@code hold}. */
+    private void noteSilence(Silent peer, Silence known, long now) {
         if (known == Silence.REACHABLE || known == Silence.UNDERLAY) {
             lastAnswerAt = OptionalLong.of(now);
             lastAnswerOf = peer.name();
@@ -301,78 +339,93 @@ public final class MemberTable {
                 || known == Silence.UNTRIED
                 || (known == Silence.REACHABLE && policy.holdLimitsTunnel());
         peer.holdSince = limited ? OptionalLong.of(peer.holdSince.orElse(now)) : OptionalLong.empty();
-        return !limited || now - peer.holdSince.getAsLong() < policy.hold().toNanos();
     }
 
-    private boolean answeredWhileAbsent(PeerRecord peer, Reachability answer, long now) {
+    private boolean isHoldOver(long since, long now) {
+        return now - since >= policy.hold().toNanos();
+    }
+
+    private boolean answeredWhileAbsent(Absent peer, Reachability answer, long now) {
         boolean hadRoute = peer.hasRouteForQuestion();
-        if (answer == Reachability.TUNNEL && !endAbsenceIfDue(peer, takenNodeIps(), now)) {
-            peer.askFirst(now);
-            proofs.restored(peer.claim);
-            boolean unused = updateHold(peer, Silence.REACHABLE, now);
-            move(peer, PeerState.SILENT, Silence.REACHABLE);
-        } else if (answer == Reachability.UNDERLAY && !peer.absence().relayed()) {
+        if (answer == Reachability.TUNNEL) {
+            if (!endAbsenceIfDue(peer, takenNodeIps(), now)) {
+                Silent returned = new Silent(peer, now);
+                proofs.restored(peer.claim);
+                noteSilence(returned, Silence.REACHABLE, now);
+                enter(returned, Silence.REACHABLE);
+            }
+            return true;
+        }
+        if (answer == Reachability.UNDERLAY && !peer.absence.relayed()) {
             peer.onUnderlaySince = OptionalLong.of(peer.onUnderlaySince.orElse(now));
-            if (now - peer.onUnderlaySince.getAsLong() >= policy.hold().toNanos()) {
-                move(peer, PeerState.GONE, Event.DISPLACED);
-            } else if (!hadRoute) {
+            if (isHoldOver(peer.onUnderlaySince.getAsLong(), now)) {
+                drop(peer, PeerState.GONE, Event.DISPLACED);
+                return true;
+            }
+            if (!hadRoute) {
                 peer.askFirst(now);
             }
         } else if (answer == Reachability.NO_ANSWER) {
             peer.onUnderlaySince = OptionalLong.empty();
         }
-        return peer.state != PeerState.ABSENT || peer.hasRouteForQuestion() != hadRoute;
+        return peer.hasRouteForQuestion() != hadRoute;
     }
 
-    /** Returns whether it did. {@code used} has the {@link #takenNodeIps}. */
-    private boolean endAbsenceIfDue(PeerRecord peer, Set<Ipv4> used, long now) {
-        if (now - peer.absentUntil >= 0) {
-            move(peer, PeerState.GONE, Event.TIME_IS_UP);
+    /** Stops asking an absent peer that can no longer return without its agent. Returns whether it has stopped. */
+    private boolean endAbsenceIfDue(Absent peer, Set<Ipv4> takenNodeIps, long now) {
+        if (now - peer.until >= 0) {
+            drop(peer, PeerState.GONE, Event.TIME_IS_UP);
         } else if (evidence.mustNotReturn(peer.claim)) {
-            move(peer, PeerState.GONE, Event.MUST_NOT_RETURN);
-        } else if (used.contains(peer.claim.nodeIp())) {
-            move(peer, PeerState.GONE, Event.DISPLACED);
+            drop(peer, PeerState.GONE, Event.MUST_NOT_RETURN);
+        } else if (takenNodeIps.contains(peer.claim.nodeIp())) {
+            drop(peer, PeerState.GONE, Event.DISPLACED);
         }
-        return peer.state != PeerState.ABSENT;
+        return !records.containsKey(peer.name());
     }
 
-    /** Gives up the cached peers that could be neither heard nor asked for too long, and the absent peers that cannot return. */
+    /** Gives up the cached peers that were out of reach for too long, and the absent peers that cannot return. */
     public void expire(long now) {
         if (now - cachedUntil >= 0) {
             silent.peers().filter(peer -> peer.cached).toList().forEach(peer -> endRoutes(peer, Cause.EXPIRED, now));
         }
         if (absent.size() > 0) {
-            Set<Ipv4> used = takenNodeIps();
-            absent.peers().toList().forEach(peer -> endAbsenceIfDue(peer, used, now));
+            Set<Ipv4> taken = takenNodeIps();
+            absent.peers().toList().forEach(peer -> endAbsenceIfDue(peer, taken, now));
         }
     }
 
-    /** Gives up the absent peers of which one of these owners has a subnet, or a part of one. */
+    /** Stops asking each absent peer whose subnet, or a part of it, now belongs to one of these peers. */
     public void giveWayTo(List<Peer> owners) {
         if (absent.size() > 0) {
             OwnedSubnets owned = new OwnedSubnets(owners);
             absent.peers()
-                    .filter(peer -> peer.absence().peer().subnets().stream()
+                    .filter(peer -> peer.absence.peer().subnets().stream()
                             .anyMatch(subnet -> owned.ownerOf(subnet).isPresent()))
                     .toList()
-                    .forEach(peer -> move(peer, PeerState.GONE, Event.DISPLACED));
+                    .forEach(peer -> drop(peer, PeerState.GONE, Event.DISPLACED));
         }
     }
 
-    /** The peer's Kubernetes Node was deleted. That counts unless gossip has heard the peer again. Returns whether it counts. */
+    /** Drops a peer whose Kubernetes Node was deleted, unless gossip hears it again. Returns whether it was dropped. */
     public boolean deleted(Advertisement run, long now) {
         PeerRecord peer = records.get(run.name());
-        if (peer != null && peer.state == PeerState.ABSENT) {
-            move(peer, PeerState.FORMER, Event.NODE_DELETED);
-        } else if (peer != null && peer.state == PeerState.SILENT && peer.claim.boot() == run.boot()) {
-            endRoutes(peer, Cause.DELETED, now);
+        if (peer instanceof Absent) {
+            drop(peer, PeerState.FORMER, Event.NODE_DELETED);
+            return true;
         }
-        return peer != null && peer.state == PeerState.FORMER;
+        if (peer instanceof Silent && peer.claim.boot() == run.boot()) {
+            endRoutes(peer, Cause.DELETED, now);
+            return true;
+        }
+        return false;
     }
 
-    /** Another node answers at this one's address. */
+    /** Ends the routes of the peer with this claim, because another node answers at its address. */
     void replaced(Advertisement claim, long now) {
-        Optional.ofNullable(routed(claim.name())).ifPresent(peer -> endRoutes(peer, Cause.REPLACED, now));
+        PeerRecord peer = routed(claim.name());
+        if (peer != null) {
+            endRoutes(peer, Cause.REPLACED, now);
+        }
     }
 
     /** Takes a host out by a command, in any state. A host without routes is among the {@link #departures} again. */
@@ -384,44 +437,49 @@ public final class MemberTable {
         } else if (peer.state.hasRoutes()) {
             endRoutes(peer, cause, now);
         } else {
-            move(peer, PeerState.FORMER, new Departure(cause, now));
+            drop(peer, PeerState.FORMER, new Departure(cause, now));
         }
     }
 
-    /** See {@link HeldSubnets#toTell}. {@code routed} are the peers that have routes here; {@code promised} is {@code SubnetAcks.promised}. */
+    /**
+     * Returns the subnets that this agent must name to the hosts that are choosing a subnet.
+     *
+     * @param routed the peers that have routes here
+     * @param promised the choosing hosts whose wanted subnets this agent has acknowledged
+     * @param told the subnets that this agent names already
+     */
     public List<Held> held(List<Peer> routed, List<Peer> promised, List<Held> told) {
+        if (!runs.hasChooser()) {
+            return List.of();
+        }
         Set<NodeName> unheard = silent().keySet();
-        return !runs.hasChooser()
-                ? List.of()
-                : subnets.toTell(
-                        () -> routed().filter(peer -> peer.state == PeerState.ALIVE)
-                                .map(peer -> peer.claim),
-                        () -> Stream.concat(
-                                routed.stream().filter(peer -> unheard.contains(peer.name())), promised.stream()),
-                        told);
+        return subnets.toTell(
+                () -> routed().filter(Alive.class::isInstance).map(peer -> peer.claim),
+                () -> Stream.concat(routed.stream().filter(peer -> unheard.contains(peer.name())), promised.stream()),
+                told);
     }
 
-    /** See {@link HeldSubnets#objectsTo}. */
+    /** Returns whether a choosing host wants a reserved subnet, or another subnet than it had before. */
     public boolean objectsTo(Advertisement chooser) {
         return subnets.objectsTo(chooser);
     }
 
-    /** The silent peers whose hosts are to be asked now. Each result comes back by {@link #answered}. */
+    /** Returns the silent peers whose hosts must be asked now. The caller passes each result to {@link #answered}. */
     public List<Advertisement> due(long now) {
-        return silent.due(peer -> alone && peer.is(Silence.ISOLATED), now);
+        return silent.due(peer -> alone && peer.silence == Silence.ISOLATED, now);
     }
 
-    /** The same for the absent peers. These questions need the routes to the {@link #absentAddresses}. */
+    /** Returns the absent peers whose hosts must be asked now. The {@link #absentAddresses} need their routes first. */
     public List<Advertisement> dueAbsent(long now) {
         return absent.due(peer -> true, now);
     }
 
-    /** Nanoseconds until a peer's host is due to be asked. */
+    /** Returns the nanoseconds until the next question to the host of a silent or absent peer. */
     public OptionalLong untilDue(long now) {
         return LongStream.concat(silent.waits(now), absent.waits(now)).min();
     }
 
-    /** Nanoseconds until time alone changes something: a cached peer expires, a claim ranks last, or an absence ends. */
+    /** Returns the nanoseconds until a cached peer expires, a silent peer loses its rank, or an absence ends. */
     public OptionalLong untilChange(long now) {
         LongStream ofSilent = silent.peers()
                 .flatMapToLong(peer -> LongStream.of(
@@ -429,7 +487,7 @@ public final class MemberTable {
                         peer.ranksLast(policy.hold(), now)
                                 ? Long.MAX_VALUE
                                 : peer.silentSince + policy.hold().toNanos() - now));
-        return LongStream.concat(ofSilent, absent.peers().mapToLong(peer -> Math.max(0, peer.absentUntil - now)))
+        return LongStream.concat(ofSilent, absent.peers().mapToLong(peer -> Math.max(0, peer.until - now)))
                 .min();
     }
 
@@ -441,13 +499,15 @@ public final class MemberTable {
     }
 
     private boolean hearsPeerWithKey() {
-        return routed().anyMatch(peer -> (peer.state == PeerState.ALIVE || peer.is(Silence.REACHABLE))
-                && proofs.unprovenSince(peer.claim).isEmpty());
+        return routed().filter(peer -> !(peer instanceof Silent one) || one.silence == Silence.REACHABLE)
+                .anyMatch(peer -> proofs.unprovenSince(peer.claim).isEmpty());
     }
 
     /**
-     * Whether the hosts that only the kernel's routes name are expelled. To be asked when they have had {@link KeyProofs#GRACE}
-     * after a deletion, and gossip has reached no other host.
+     * Decides whether the routes that the agent has found at its start are removed after the deletion of a mesh key.
+     * Call it when {@link KeyProofs#GRACE} has passed, and gossip has reached no other host.
+     *
+     * @param hosts the number of hosts that those routes lead to
      */
     public boolean expelsUnknown(int hosts) {
         if (hosts == 0 || routedCount() > 0) {
@@ -457,24 +517,24 @@ public final class MemberTable {
         return !policy.keepWhenIsolated() || hosts < FEW;
     }
 
-    /** This host could not hear its peers until now, so they get more time to show a remaining key. */
+    /** Gives the peers more time to show a remaining mesh key, because this agent was paused until now. */
     public void interrupted(long now) {
         keyExpiry.interrupted(now);
     }
 
-    /** Whether no peer answers under a remaining key after a deletion, although they had time. */
+    /** Returns whether a mesh key was deleted here, and no peer has answered under a remaining key in time. */
     public boolean keyMayBeWrong() {
         return keyExpiry.keyMayBeWrong();
     }
 
-    /** What changed since the last call, for the log. */
+    /** Returns the changes of state since the last call, for the log. */
     public List<Change> changes() {
         List<Change> all = List.copyOf(changes);
         changes.clear();
         return all;
     }
 
-    /** The peers removed since the last call. */
+    /** Returns the hosts that have lost their routes, or are no longer expected back, since the last call. */
     public Map<NodeName, Departure> departures() {
         Map<NodeName, Departure> all = Map.copyOf(departures);
         departures.clear();
@@ -494,7 +554,7 @@ public final class MemberTable {
         return records.size() - absent.size();
     }
 
-    /** The node IPs of absent peers that a peer with routes has now. */
+    /** Returns the node IPs of absent peers that now belong to a peer with routes. */
     private Set<Ipv4> takenNodeIps() {
         Set<Ipv4> ofAbsent = absent.peers().map(peer -> peer.claim.nodeIp()).collect(Collectors.toSet());
         return routed().map(peer -> peer.claim.nodeIp())
@@ -502,37 +562,40 @@ public final class MemberTable {
                 .collect(Collectors.toSet());
     }
 
-    /** The advertisement of an alive or silent peer; null for any other name. */
+    /** Returns the advertisement of an alive or silent peer, and null for any other name. */
     public @Nullable Advertisement peer(NodeName name) {
         PeerRecord peer = routed(name);
         return peer == null ? null : peer.claim;
     }
 
-    /** The advertisements of all alive and silent peers. */
+    /** Returns the advertisements of all alive and silent peers. */
     public Collection<Advertisement> peers() {
         return routed().map(peer -> peer.claim).toList();
     }
 
     /**
-     * All claims, also those of hosts that lost their name and those that the mesh's rules refuse. The claim of a peer that
-     * has been silent for {@code hold}, or absent, ranks last. So a live node can take over the subnet.
+     * Returns all claims, also those that duplicate a name or break the mesh's rules. The claim of a peer that has been
+     * absent, or silent for {@code hold}, ranks last. So a live node can take over its subnet.
      */
     public List<Advertisement> claims(long now) {
         List<Advertisement> claims = new ArrayList<>(runs.others());
-        routed().forEach(peer -> claims.add(peer.ranksLast(policy.hold(), now) ? peer.unranked() : peer.claim));
+        routed().forEach(peer -> {
+            boolean last = peer instanceof Silent one && one.ranksLast(policy.hold(), now);
+            claims.add(last ? peer.claim.ranked(peer.claim.generation(), 0) : peer.claim);
+        });
         return claims;
     }
 
-    /** One of the {@link #claims} with its rank as a gateway: the advertised seniority, or none while it is {@link #yielding}. */
+    /** Returns a claim with its rank as a LAN's gateway: its advertised seniority, or the last rank if it yields. */
     public Advertisement advertised(Advertisement claim) {
         PeerRecord peer = routed(claim.name());
         if (peer == null || peer.claim.boot() != claim.boot()) {
             return claim;
         }
-        return peer.state == PeerState.SILENT && peer.yieldsLans ? claim.ranked(claim.generation(), 0) : peer.claim;
+        return peer instanceof Silent one && one.yieldsLans ? claim.ranked(claim.generation(), 0) : peer.claim;
     }
 
-    /** The silent gateways whose LANs a standby should take, because their hosts have not answered in time. */
+    /** Returns the silent gateways whose LANs a standby should take, because their hosts have not answered in time. */
     public Set<NodeName> yielding() {
         return silent.peers()
                 .filter(peer -> peer.yieldsLans)
@@ -540,46 +603,46 @@ public final class MemberTable {
                 .collect(Collectors.toSet());
     }
 
-    /** The silent peers, and what is known about their hosts. */
+    /** Returns the silent peers, each with the reason why its routes stay. */
     public Map<NodeName, Silence> silent() {
         return silent.peers().collect(Collectors.toMap(PeerRecord::name, peer -> peer.silence));
     }
 
-    /** The last claims of the absent peers. */
+    /** Returns the last claims of the absent peers. */
     public List<Advertisement> absent() {
         return absent.peers().map(peer -> peer.claim).toList();
     }
 
-    /** The absent peers that need a route for the question. Each has only its tunnel addresses as subnets. */
+    /** Returns the absent peers that are asked through the tunnel. Each has only its tunnel addresses as subnets. */
     public List<Peer> absentAddresses() {
         return absent.peers()
-                .filter(PeerRecord::hasRouteForQuestion)
-                .map(peer -> peer.absence().addresses())
+                .filter(Absent::hasRouteForQuestion)
+                .map(peer -> peer.absence.addresses())
                 .toList();
     }
 
-    /** Number of peers that gossip hears. */
+    /** Counts the peers that gossip hears. */
     public int alive() {
         return routedCount() - silent.size();
     }
 
-    /** Number of peers that stay because this host may be isolated. */
+    /** Counts the silent peers that keep their routes because this host may be isolated. */
     public int isolated() {
-        return (int) silent.peers().filter(peer -> peer.is(Silence.ISOLATED)).count();
+        return (int)
+                silent.peers().filter(peer -> peer.silence == Silence.ISOLATED).count();
     }
 
-    /** Number of peers known only from the previous run. */
+    /** Counts the peers that this agent knows only from its state directory. */
     public int cached() {
         return (int) silent.peers().filter(peer -> peer.cached).count();
     }
 
-    /** Whether a peer is known only from the previous run. */
+    /** Returns whether this agent knows the peer only from its state directory. */
     public boolean isCached(NodeName name) {
-        PeerRecord peer = records.get(name);
-        return peer != null && peer.state == PeerState.SILENT && peer.cached;
+        return records.get(name) instanceof Silent peer && peer.cached;
     }
 
-    /** Number of peers that have left since the start. */
+    /** Returns how many peers have left, were removed or have lost their Kubernetes Node since the agent's start. */
     public int left() {
         return left;
     }

@@ -4,130 +4,164 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
-/** One peer in the {@link MemberTable}. Times are nanoseconds of a monotonic clock. */
-final class PeerRecord {
-    Advertisement claim;
+/**
+ * A record describes one peer in the {@link MemberTable}. Each state has its own subclass, with only the fields that
+ * count in that state. Times are nanoseconds of a monotonic clock.
+ */
+abstract sealed class PeerRecord {
+    final Advertisement claim;
+    final PeerState state;
 
-    /** A peer that the table has not known before starts here too. */
-    PeerState state = PeerState.FORMER;
-
-    // The fields below count while the peer is silent or absent.
-    Silence silence = Silence.ASKED;
-
-    long silentSince;
-
-    /** When the peer's host was last known to answer. */
-    long answeredAt;
-
-    /** When {@code hold} began; empty while nothing limits the peer. */
-    OptionalLong holdSince = OptionalLong.empty();
-
-    /** When its host is asked next. */
-    long askAt;
-
-    /** When the open question to a silent peer's host was asked. */
-    OptionalLong askedAt = OptionalLong.empty();
-
-    /** The number of the last question to its host; 0 if the host goes before all others. */
-    long turn;
-
-    /** Whether its host has answered through the tunnel since the peer fell silent. */
-    boolean reached;
-
-    /** Whether the peer offers a LAN that a standby should take, because its host has not answered in time. */
-    boolean yieldsLans;
-
-    /** Whether the peer is known only from the previous run. */
-    boolean cached;
-
-    /** Whether the peer has been absent since gossip heard it. Another host may have taken its subnet meanwhile. */
-    boolean wasAbsent;
-
-    // The fields below count while the peer is absent.
-    private @Nullable Absence absence;
-
-    long absentUntil;
-
-    /** Since when a machine answers at its node IP, but not through the tunnel. */
-    OptionalLong onUnderlaySince = OptionalLong.empty();
-
-    PeerRecord(Advertisement claim) {
+    private PeerRecord(Advertisement claim, PeerState state) {
         this.claim = claim;
+        this.state = state;
     }
 
     NodeName name() {
         return claim.name();
     }
 
-    void beginSilence(long now) {
-        silentSince = now;
-        answeredAt = now;
-        holdSince = OptionalLong.empty();
-        reached = false;
-        yieldsLans = false;
-        cached = false;
-        wasAbsent = false;
-        askFirst(now);
-    }
-
-    void beginAbsence(Absence how, long until, long now) {
-        absence = how;
-        absentUntil = until;
-        onUnderlaySince = OptionalLong.empty();
-        wasAbsent = true;
-        askAt = now;
-    }
-
-    void askFirst(long now) {
-        askedAt = OptionalLong.empty();
-        askAt = now;
-        turn = 0;
-    }
-
-    Absence absence() {
-        return Objects.requireNonNull(absence);
-    }
-
-    /** Whether an absent peer has the route for a question through the tunnel. */
-    boolean hasRouteForQuestion() {
-        return reached || absence().keepsRoute() || onUnderlaySince.isPresent();
-    }
-
-    /** Of the hosts that are due, the host with the lowest rank is asked first. */
-    long rank(long now) {
-        return turn == 0 ? Long.MIN_VALUE : state == PeerState.ABSENT ? askAt - now : turn;
-    }
-
-    long nextQuestion() {
-        return askedAt.isPresent() ? askedAt.getAsLong() + LivenessTiming.TIMEOUT.toNanos() : askAt;
-    }
-
-    /** Notes a question, and returns whom to ask. A claim without subnets is asked on the underlay only. */
-    Advertisement ask(long nextTurn, long now) {
-        turn = nextTurn;
-        if (state == PeerState.ABSENT) {
-            askAt = now + Absence.PERIOD.toNanos();
-            return claim.claiming(hasRouteForQuestion() ? absence().peer().subnets() : List.of(), true);
+    /** Gossip hears the agent of an alive peer, so the table needs nothing but its claim. */
+    static final class Alive extends PeerRecord {
+        Alive(Advertisement claim) {
+            super(claim, PeerState.ALIVE);
         }
-        askedAt = OptionalLong.of(now);
-        askAt = now + LivenessTiming.PERIOD.toNanos();
-        return claim;
     }
 
-    boolean is(Silence known) {
-        return state == PeerState.SILENT && silence == known;
+    /** Gossip does not hear the agent of such a peer, so this agent asks the peer's kernel for a sign of life. */
+    abstract static sealed class Unheard extends PeerRecord {
+        /** Gossip lost the peer's agent at this time. */
+        final long silentSince;
+
+        /** The setting {@code hold} counts from this time. It is empty while that setting does not limit the peer. */
+        OptionalLong holdSince = OptionalLong.empty();
+
+        /** The peer's host has answered through the tunnel since gossip lost its agent. */
+        boolean reached;
+
+        /** The peer's host is asked again at this time. */
+        long askAt;
+
+        private Unheard(Advertisement claim, PeerState state, long silentSince, long askAt) {
+            super(claim, state);
+            this.silentSince = silentSince;
+            this.askAt = askAt;
+        }
+
+        /** Returns when the next question to the peer's host is due. */
+        long nextQuestion() {
+            return askAt;
+        }
+
+        /** Orders the hosts whose questions are due. The host with the lowest rank is asked first. */
+        abstract long rank(long now);
+
+        /** Notes a question, and returns the claim to ask. A claim without subnets is asked on the underlay only. */
+        abstract Advertisement ask(long turn, long now);
     }
 
-    /** Whether a live node can take over its subnets. */
-    boolean ranksLast(Duration hold, long now) {
-        return state == PeerState.SILENT && (wasAbsent || now - silentSince >= hold.toNanos());
+    /** A silent peer still has its routes. */
+    static final class Silent extends Unheard {
+        /** The last answer of the peer's host gives the reason why the routes stay. */
+        Silence silence = Silence.ASKED;
+
+        /** The peer's host was last known to answer at this time. */
+        long answeredAt;
+
+        /** A question that has no result yet was sent at this time. */
+        OptionalLong askedAt = OptionalLong.empty();
+
+        /** The peer offers a LAN that a standby gateway should take, because its host has not answered in time. */
+        boolean yieldsLans;
+
+        /** This agent knows the peer only from its state directory, and has had no answer from it yet. */
+        boolean cached;
+
+        /** The peer was without routes for a while, so another host may have taken its subnet. */
+        private boolean wasAbsent;
+
+        /** Questions are numbered, and this is the number of the last one. A host with 0 goes before all others. */
+        private long turn;
+
+        Silent(Advertisement claim, long now) {
+            super(claim, PeerState.SILENT, now, now);
+            answeredAt = now;
+        }
+
+        /** Creates the record of an absent peer whose host has answered through the tunnel. */
+        Silent(Absent before, long now) {
+            super(before.claim, PeerState.SILENT, before.silentSince, now);
+            silence = Silence.REACHABLE;
+            holdSince = before.holdSince;
+            wasAbsent = true;
+        }
+
+        @Override
+        long nextQuestion() {
+            return askedAt.isPresent() ? askedAt.getAsLong() + LivenessTiming.TIMEOUT.toNanos() : askAt;
+        }
+
+        @Override
+        long rank(long now) {
+            return turn;
+        }
+
+        @Override
+        Advertisement ask(long nextTurn, long now) {
+            turn = nextTurn;
+            askedAt = OptionalLong.of(now);
+            askAt = now + LivenessTiming.PERIOD.toNanos();
+            return claim;
+        }
+
+        /** Returns whether a live node can take over the peer's subnets. */
+        boolean ranksLast(Duration hold, long now) {
+            return wasAbsent || now - silentSince >= hold.toNanos();
+        }
     }
 
-    Advertisement unranked() {
-        return claim.ranked(claim.generation(), 0);
+    /** An absent peer has lost its routes, and an answer through the tunnel brings them back. */
+    static final class Absent extends Unheard {
+        final Absence absence;
+
+        /** The questions end at this time, and the peer is gone. */
+        final long until;
+
+        /** A machine has answered at the peer's node IP since this time, but not through the tunnel. */
+        OptionalLong onUnderlaySince = OptionalLong.empty();
+
+        private boolean urgent;
+
+        Absent(Silent before, Absence absence, long until, long now) {
+            super(before.claim, PeerState.ABSENT, before.silentSince, now);
+            this.absence = absence;
+            this.until = until;
+            holdSince = before.holdSince;
+            reached = before.reached;
+        }
+
+        void askFirst(long now) {
+            askAt = now;
+            urgent = true;
+        }
+
+        /** Returns whether the peer needs a route to its tunnel address, for a question through the tunnel. */
+        boolean hasRouteForQuestion() {
+            return reached || absence.keepsRoute() || onUnderlaySince.isPresent();
+        }
+
+        @Override
+        long rank(long now) {
+            return urgent ? Long.MIN_VALUE : askAt - now;
+        }
+
+        @Override
+        Advertisement ask(long turn, long now) {
+            urgent = false;
+            askAt = now + Absence.PERIOD.toNanos();
+            return claim.claiming(hasRouteForQuestion() ? absence.peer().subnets() : List.of(), true);
+        }
     }
 }

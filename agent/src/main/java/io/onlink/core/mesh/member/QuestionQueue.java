@@ -12,34 +12,37 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The peers in one state, whose hosts are asked for a sign of life in turns and at a limited rate. Times are nanoseconds of a monotonic clock. */
-final class QuestionQueue {
-    /** The maximum number of hosts asked in a {@link #ROUND}. Each question opens about 17 sockets, and larger bursts would delay gossip. */
+/**
+ * The queue has the peers in one state, and lets their hosts be asked for a sign of life in turns and at a limited
+ * rate. Times are nanoseconds of a monotonic clock.
+ */
+final class QuestionQueue<P extends PeerRecord.Unheard> {
+    /** At most this many hosts are asked in a round. Each question opens about 17 sockets, which delays gossip. */
     static final int MAX_ASKED = 100;
 
-    /** The same for hosts that are unlikely to answer: absent ones, and those that an isolated host asks again. */
+    /** A round has only this many questions if the hosts are absent, or if this host seems to be isolated. */
     static final int MAX_ASKED_ALONE = 3;
 
     static final Duration ROUND = Duration.ofMillis(625);
 
-    /** Each question moves this time by its share of a {@link #ROUND}. It may be one round ahead. */
+    /** The questions so far have used up the rate until this time, which may be up to one round ahead. */
     private OptionalLong usedUntil = OptionalLong.empty();
 
-    /** Whether due hosts wait for {@link #usedUntil}. */
+    /** Some questions are due, and wait because the rate is used up. */
     private boolean waiting;
 
-    private final Set<PeerRecord> peers = new LinkedHashSet<>();
+    private final Set<P> peers = new LinkedHashSet<>();
     private long turns;
 
-    void include(PeerRecord peer, boolean included) {
-        if (included) {
-            peers.add(peer);
-        } else {
-            peers.remove(peer);
-        }
+    void add(P peer) {
+        peers.add(peer);
     }
 
-    Stream<PeerRecord> peers() {
+    void remove(P peer) {
+        peers.remove(peer);
+    }
+
+    Stream<P> peers() {
         return peers.stream();
     }
 
@@ -47,9 +50,9 @@ final class QuestionQueue {
         return peers.size();
     }
 
-    /** The hosts to ask now. {@code alone} selects those that count against {@link #MAX_ASKED_ALONE}. */
-    List<Advertisement> due(Predicate<PeerRecord> alone, long now) {
-        List<PeerRecord> due = peers().filter(peer -> dueAt(peer) - now <= 0)
+    /** Returns the hosts to ask now. {@code alone} selects the hosts that count against the lower rate. */
+    List<Advertisement> due(Predicate<P> alone, long now) {
+        List<P> due = peers().filter(peer -> dueAt(peer) - now <= 0)
                 .sorted(Comparator.comparingLong(peer -> peer.rank(now)))
                 .toList();
         if (due.isEmpty()) {
@@ -59,7 +62,7 @@ final class QuestionQueue {
         long full = ROUND.toNanos() - ROUND.toNanos() / MAX_ASKED;
         List<Advertisement> asked = new ArrayList<>();
         while (asked.size() < due.size() && used <= full) {
-            PeerRecord peer = due.get(asked.size());
+            P peer = due.get(asked.size());
             used += ROUND.toNanos() / (alone.test(peer) ? MAX_ASKED_ALONE : MAX_ASKED);
             asked.add(peer.ask(++turns, now));
         }
@@ -68,12 +71,12 @@ final class QuestionQueue {
         return asked;
     }
 
-    /** The time until each host is due. */
+    /** Returns for each host how long it is until its next question. */
     LongStream waits(long now) {
         return peers().mapToLong(peer -> Math.max(0, dueAt(peer) - now));
     }
 
-    private long dueAt(PeerRecord peer) {
+    private long dueAt(P peer) {
         long due = peer.nextQuestion();
         return waiting && usedUntil.orElse(due) - due > 0 ? usedUntil.getAsLong() : due;
     }
