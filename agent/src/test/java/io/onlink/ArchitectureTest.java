@@ -343,7 +343,7 @@ class ArchitectureTest {
                         "Throttle");
     }
 
-    /** No decision may depend on the wall clock, because it can jump. These classes only display it, and Roster lists dead hosts by it for monitoring. */
+    /** No route may depend on the wall clock, because it can jump. These classes date entries for people by it. */
     @Test
     void onlyListedClassesReadTheWallClock() {
         String reads =
@@ -351,7 +351,7 @@ class ArchitectureTest {
                         + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
         assertThat(users(target -> target.getFullName().matches(reads)))
                 .containsExactly(
-                        "Cluster", "Encryption", "History", "KeyReloader", "PassMetrics", "Roster", "Rotations");
+                        "Cluster", "Encryption", "History", "HostRegister", "KeyReloader", "PassMetrics", "Rotations");
     }
 
     @Test

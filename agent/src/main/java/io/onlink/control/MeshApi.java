@@ -52,7 +52,6 @@ public final class MeshApi implements Subsystem {
     private final Supplier<NodeStatus> status;
     private final Roster roster;
     private final Supplier<Map<String, String>> settings;
-    private final Supplier<List<NodeName>> gone;
     private final Requests requests;
     private boolean joined;
 
@@ -70,9 +69,7 @@ public final class MeshApi implements Subsystem {
             Supplier<Set<String>> otherKeys,
             Roster roster,
             Supplier<Map<String, String>> settings,
-            Supplier<List<NodeName>> gone,
             Requests.Sender sender) {
-        this.gone = gone;
         this.status = status;
         this.otherKeys = otherKeys;
         this.roster = roster;
@@ -228,7 +225,7 @@ public final class MeshApi implements Subsystem {
         return new Survey(
                 hosts,
                 own.viewComplete(),
-                gone.get().stream().map(NodeName::text).toList());
+                roster.gone().stream().map(NodeName::text).toList());
     }
 
     private static String failure(Optional<Answer> answer) {

@@ -29,7 +29,6 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.member.KnownNode;
-import io.onlink.core.state.ListFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.state.StateDirectory;
@@ -276,7 +275,7 @@ public final class Daemon {
                 .newMesh(startup.memory().startsNewMesh(startup.keys().keyring()))
                 .keyProofs(startup.keyProofs())
                 .exclusions(startup.exclusions())
-                .reserved(startup.reserved())
+                .register(startup.register())
                 .reportTo(observers(startup, host, sockets, monitor, router.convergence()));
         startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
         Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
@@ -303,20 +302,19 @@ public final class Daemon {
             GossipSockets sockets,
             GossipDriver driver,
             ControlApi api) {
-        StateDirectory disk = startup.memory().directory();
         subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds));
 
         sockets.adviseBy(subsystems.add(new NatHosts(self, given.tunnel(), driver, history))::advise);
         subsystems.add(new SizeReport(driver::isFull, history));
-        Roster roster = subsystems.add(new Roster(self, ListFile.dead(disk), InstantSource.system()));
-        Rotations rotations = subsystems.add(rotations(startup, self, roster));
+        boolean hasAuthority = startup.grants().authority().isPresent();
+        Roster roster = subsystems.add(new Roster(self, startup.register(), hasAuthority, !given.kubernetes()));
+        subsystems.add(rotations(startup, self));
         subsystems.add(new MeshApi(
                 api::status,
                 () -> sockets.counters().unknownKeys().keySet(),
                 roster,
                 () -> MeshWide.of(
                         given, startup.keys().keyring(), startup.grants().authority()),
-                rotations::gone,
                 driver.delivery()::send));
         startup.grants().authority().ifPresent(authority -> subsystems.add(new GrantReport(given, authority, self)));
         Peer host = new Peer(self.name(), self.nodeIp(), startup.links().subnets(), 0, self.features());
@@ -372,7 +370,7 @@ public final class Daemon {
         });
     }
 
-    private Rotations rotations(Startup startup, Advertisement run, Roster roster) {
+    private Rotations rotations(Startup startup, Advertisement run) {
         Self self = new Self(
                 new Host(KnownNode.of(run, 0), Host.State.ALIVE, run.boot()),
                 startup.nodeKey(),
@@ -381,14 +379,8 @@ public final class Daemon {
         return new Rotations(
                 self,
                 startup.keys(),
-                startup.exclusions(),
                 startup.memory().directory(),
-                new Rotations.Loop(
-                        events::pathsChanged,
-                        events::leave,
-                        roster::hasLeftUnseen,
-                        startup.reserved(),
-                        !given.kubernetes()),
+                new Rotations.Loop(events::pathsChanged, events::leave, startup.register(), startup.exclusions()),
                 history);
     }
 

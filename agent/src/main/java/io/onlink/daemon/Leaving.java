@@ -29,7 +29,7 @@ final class Leaving {
         subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
         startup.memory().leave(startup.keys().keyring());
         mesh.peerCache().keep(List.of());
-        startup.reserved().free(anyHost -> true);
+        startup.register().clear();
         startup.state().surrender();
         mesh.membership().leave();
         // A probe needs no route through the tunnel. Without one, no IPsec policy would match it.

@@ -55,7 +55,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
             SubnetSearch search = auto.search(
                     searching.self(),
                     loaded.rules(),
-                    loaded.reserved().with(searching.gossipSettings().remembered()),
+                    loaded.register().reserved().with(searching.gossipSettings().remembered()),
                     driver,
                     System::nanoTime);
             if (loaded.memory().startsNewMesh(loaded.keys().keyring())) {
@@ -74,7 +74,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
             }
             search.overridden()
                     .forEach(subnet ->
-                            loaded.reserved().taken(subnet, searching.self().name()));
+                            loaded.register().taken(subnet, searching.self().name()));
         }
         sockets.awaitClosed();
         loaded.memory().directory().flush();

@@ -19,10 +19,10 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
-import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.ListFile;
@@ -49,12 +49,12 @@ import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import io.onlink.observe.HistoryRecorder;
-import io.onlink.observe.history.History;
+import io.onlink.observe.HostHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,7 +81,7 @@ public record Startup(
         KeyProofs keyProofs,
         NodeKeyPair nodeKey,
         Exclusions exclusions,
-        ReservedSubnets reserved,
+        HostRegister register,
         GrantFiles grants,
         HostMemory memory,
         PublicAddress publicAddress,
@@ -121,6 +121,8 @@ public record Startup(
                         Optional.of(nodeKey.key()),
                         KnownNode.Granted.of(grants.grant()),
                         0));
+        HostRegister register = new HostRegister(
+                ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(shared.history()));
 
         // The subnets need the grant. All that follows needs the subnets or the node IP.
 
@@ -136,7 +138,7 @@ public record Startup(
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
         UnreachablePrefixes unreachable = shared.subsystems()
-                .add(new UnreachablePrefixes(config, links, disk, () -> NameServers.of(Path.of("/"))));
+                .add(new UnreachablePrefixes(config, links, disk, register, () -> NameServers.of(Path.of("/"))));
         PublicAddress publicAddress = publicAddress(config, nodeIp, nodeKey.key(), grants, memory, shared);
         shared.subsystems()
                 .add(new SeedReport(
@@ -159,7 +161,7 @@ public record Startup(
                 proofs,
                 nodeKey,
                 exclusions,
-                reserved(disk, shared.history()),
+                register,
                 grants,
                 memory,
                 publicAddress,
@@ -170,12 +172,6 @@ public record Startup(
         startup.keepSeedsReachable(Set::of);
         keys.checkForDeletion(keys.keyring());
         return startup;
-    }
-
-    private static ReservedSubnets reserved(StateDirectory disk, History history) {
-        ListFile<ReservedSubnets.Reserved> file = ListFile.reserved(disk);
-        return new ReservedSubnets(
-                file.last(), file::keep, (held, taker) -> HistoryRecorder.givenOut(history, held, taker));
     }
 
     /** Reads the removed hosts, and ends the start if this host is among them. */
@@ -260,7 +256,7 @@ public record Startup(
                 keyProofs,
                 nodeKey,
                 exclusions,
-                reserved,
+                register,
                 grants,
                 memory,
                 publicAddress,

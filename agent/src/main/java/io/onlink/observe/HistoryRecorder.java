@@ -6,7 +6,6 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
-import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.plan.Hop;
@@ -90,16 +89,6 @@ public final class HistoryRecorder {
         report.newMtu().ifPresent(this::newMtu);
         repairs(report.repairs(), now);
         conflicts(report.conflicts());
-    }
-
-    /** Records that a reserved subnet belongs to another host now. Any thread. */
-    public static void givenOut(History history, Reservations.Held held, NodeName taker) {
-        history.addAndLog(
-                What.RESIZED,
-                held.owner().text(),
-                "the subnet " + held.subnet() + " was reserved for " + held.owner() + ", and is given to " + taker,
-                new TreeMap<>(
-                        Map.of("subnets", "", "subnets_before", held.subnet().toString(), "given_to", taker.text())));
     }
 
     private void isolation(boolean now) {

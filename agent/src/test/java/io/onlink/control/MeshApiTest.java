@@ -9,12 +9,9 @@ import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
-import io.onlink.core.state.ListFile;
-import io.onlink.core.state.StateDirectory;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.feature.report.Roster;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Which members get questions. Older agents reject that message type. */
 class MeshApiTest {
@@ -37,17 +33,13 @@ class MeshApiTest {
     private MeshApi api;
 
     @BeforeEach
-    void start(@TempDir Path state) {
-        Roster roster = new Roster(
-                Claims.one("a 192.0.2.1 10.42.1.0/24"),
-                ListFile.dead(StateDirectory.of(state)),
-                InstantSource.system());
+    void start() {
+        Roster roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), HostRegister.inMemory(), false, true);
         List<Advertisement> peers = List.of(CURRENT, OLDER);
         roster.afterPass(Reports.of(
                 Status.STARTING,
                 new PassReport.News(peers, peers, List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
-        api = new MeshApi(
-                Statuses::of, Set::of, roster, Map::of, List::of, (boot, type, payload, attempt) -> asked.add(boot));
+        api = new MeshApi(Statuses::of, Set::of, roster, Map::of, (boot, type, payload, attempt) -> asked.add(boot));
     }
 
     @AfterEach

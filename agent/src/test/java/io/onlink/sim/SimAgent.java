@@ -19,8 +19,9 @@ import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.ChoiceOptions;
 import io.onlink.core.mesh.claim.SubnetChoice;
+import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Reachability;
-import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.Protection;
 import io.onlink.core.state.BareFiles;
 import io.onlink.core.state.NodeStateFile;
@@ -34,6 +35,7 @@ import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.UdpEndpoint;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,6 +77,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private final Node node;
     private final List<Advertisement> cachedPeers;
     private final long clockBase;
+    private final HostRegister register;
     private final BareAgent agent;
     private final GossipDriver membership;
     private final Kernel kernel;
@@ -145,10 +148,13 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                 cachedPeers,
                 random);
         node.reconciler().with(unreachable);
-        this.agent = new BareAgent(
-                node,
-                new ReservedSubnets(host.reserved, list -> host.reserved = list, (subnet, taker) -> {}),
-                this::now);
+        Exclusions exclusions = host.files.exclusions();
+        this.register = new HostRegister(
+                host.files.hosts(),
+                exclusions::isRemoved,
+                () -> Instant.ofEpochSecond(1, world.time().now()),
+                new HostRegister.Listener() {});
+        this.agent = new BareAgent(node, register, exclusions, this::now);
         this.membership = node.gossip(this, rejoinStore(), this);
         this.paths = searching ? null : new SimPaths(world, host, this, node.self(), membership, relay);
     }
@@ -319,6 +325,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     void leave() {
         membership.leave();
+        register.clear();
         host.storedSubnets = List.of();
         // Routes that cannot be removed stay, and so do their policies.
         if (agent.withdraw() && encryption != null) {

@@ -13,7 +13,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.ClaimPolicies;
 import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.grant.GrantToken;
-import io.onlink.core.mesh.member.ReservedSubnets;
+import io.onlink.core.mesh.member.MemoryFiles;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.feature.encryption.ipsec.FakeEspKernel;
@@ -57,8 +57,8 @@ final class SimHost {
     /** The state file with the subnets of peers. Faults of the disk leave it alone. */
     List<Prefix> storedSubnets = List.of();
 
-    /** The same for the reserved subnets. */
-    List<ReservedSubnets.Reserved> reserved = List.of();
+    /** Faults of the disk leave the files about other hosts alone too. */
+    MemoryFiles files = new MemoryFiles();
 
     boolean power = true;
 
@@ -279,7 +279,6 @@ final class SimHost {
             leftAt = world.time().now();
             leftBoot = running.boot();
             running.leave();
-            reserved = List.of();
             world.invariants().subnetChecks().left(this);
             kill();
         }

@@ -111,12 +111,13 @@ public final class Agent {
         settings.seeds().forEach(seed -> seed.address().ifPresent(seedAddresses::add));
         long now = context.clock.getAsLong();
         this.startedAt = now;
+        context.register.startAs(self);
         this.claim = new LocalClaim(self, settings.rules());
         this.members = new MemberTable(
                 new MemberTable.Policy(
                         settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible),
                 context.keyProofs,
-                context.reserved,
+                context.register,
                 new PeerEvidence());
         this.admission = new Admission(self, settings, context, members, claim, problems);
         List<Advertisement> cached = context.cachedPeers.stream()
@@ -365,6 +366,7 @@ public final class Agent {
             status = status(null, e.text());
         }
 
+        context.register.storeChanges();
         index = index.updated(hops, admission.authentic().alive());
         long end = context.clock.getAsLong();
         schedule.passed(result, context.reconciler.dueAt(), view.peers().size(), end);
@@ -528,7 +530,7 @@ public final class Agent {
         Collection<Advertisement> claims = settings.site().network().isEmpty() ? List.of() : members.peers();
         viewHash = () -> ViewHash.of(self, now, silent, claims);
         if (!now.peers().equals(view.peers())) {
-            context.reserved.claimedBy(now);
+            context.register.claimedBy(now);
         }
         view = now;
     }

@@ -4,8 +4,8 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
-import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.ProbeResults;
@@ -35,7 +35,7 @@ public final class AgentContext {
     ProbeResults probes = PathFacts.NONE;
     KeyProofs keyProofs = KeyProofs.none();
     Exclusions exclusions = Exclusions.none();
-    ReservedSubnets reserved = ReservedSubnets.of(List.of());
+    HostRegister register = HostRegister.inMemory();
     String subnetAdvice = "choose another --subnet";
     boolean newMesh;
     Supplier<List<Instance>> instances = List::of;
@@ -103,9 +103,9 @@ public final class AgentContext {
         return this;
     }
 
-    /** Sets the subnets of the hosts that the mesh expects back. */
-    public AgentContext reserved(ReservedSubnets subnets) {
-        reserved = subnets;
+    /** Sets the register that the loop keeps up to date. */
+    public AgentContext register(HostRegister hosts) {
+        register = hosts;
         return this;
     }
 

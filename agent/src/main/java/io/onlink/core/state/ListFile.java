@@ -1,10 +1,12 @@
 package io.onlink.core.state;
 
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.FormerHost;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.RegisterFiles;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import java.nio.charset.StandardCharsets;
@@ -12,9 +14,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A state file in {@link ChecksummedFormat} whose content is ASCII text, one value in each line. */
+/** A list file is a state file in {@link ChecksummedFormat} that has ASCII text, with one value in each line. */
 public final class ListFile<T> {
-    /** Longest file, in bytes: room for 200,000 IPv4 prefixes. */
+    /** A file has at most this many bytes, which is room for 200,000 IPv4 prefixes. */
     private static final int MAX_BYTES = 4 << 20;
 
     private final StateDirectory state;
@@ -54,6 +56,15 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.RESERVED, ReservedSubnets.Reserved::parse);
     }
 
+    /** Reads the four files of the register of hosts. */
+    public static RegisterFiles hosts(StateDirectory state) {
+        return new RegisterFiles(
+                nodes(state).stored(),
+                former(state).stored(),
+                reserved(state).stored(),
+                dead(state).stored());
+    }
+
     /** Reads the file {@code removed}: the hosts that {@code onlink remove} has taken out. */
     public static ListFile<Removal> removed(StateDirectory state) {
         return new ListFile<>(state, StateFile.REMOVED, Removal::parse);
@@ -84,18 +95,23 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.HISTORY, parser);
     }
 
-    /** As {@link #keep}, but the writing begins at once. */
+    /** Returns this file in the form that pure code uses. */
+    public Stored<T> stored() {
+        return new Stored<>(last, this::keep);
+    }
+
+    /** Writes this list unless it is unchanged. The writing begins at once, and the caller does not wait for it. */
     public void keepNow(List<T> list) {
         keep(list);
         state.hurry(file);
     }
 
-    /** The list that was read or kept last. Empty if there was no usable file. */
+    /** Returns the list that was read or kept last. The list is empty if there was no usable file. */
     public List<T> last() {
         return last;
     }
 
-    /** Writes this list soon, unless it is the last one. Returns at once. */
+    /** Writes this list soon, unless it is unchanged. The caller does not wait for the disk. */
     public void keep(List<T> list) {
         if (!list.equals(last)) {
             last = List.copyOf(list);

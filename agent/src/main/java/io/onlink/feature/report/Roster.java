@@ -6,96 +6,67 @@ import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.DeadHost;
-import io.onlink.core.mesh.member.Departure;
-import io.onlink.core.state.ListFile;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Knows all hosts of the mesh, also those without routes and those that have died lately. */
+/**
+ * The roster lists the hosts of the mesh for {@code onlink members}, {@code /targets} and the status. The peers come
+ * from the last pass, and the hosts without routes from the {@link HostRegister}. Any thread may read the roster.
+ */
 public final class Roster implements Subsystem {
-    /** The maximum number of members that a new host asks for its address, and of private networks. */
+    /** A new host asks at most this many members with a public address whether it is behind NAT. */
     private static final int MAX_ASKED = 4;
 
     private static final int MAX_NETWORKS = 16;
 
     private final Advertisement claim;
     private final MemberStatus self;
-    private final ListFile<DeadHost> file;
-    private final InstantSource clock;
+    private final HostRegister register;
+    private final boolean hasAuthority;
+    private final boolean namesGone;
     private volatile Known known;
-    private volatile Set<Long> leftUnseen = Set.of();
 
-    /** The state after a pass. The lists are the loop's own, so that a pass copies nothing for this. */
+    /** This is the state after a pass. The lists are the loop's own, so that a pass copies nothing for the roster. */
     private record Known(PassReport.News news, Status status, List<DeadHost> dead) {}
 
-    public Roster(Advertisement self, ListFile<DeadHost> file, InstantSource clock) {
+    /**
+     * Creates a roster that has only this host until the first pass.
+     *
+     * @param hasAuthority whether the mesh has grants
+     * @param namesGone whether pages name the hosts that are gone. In Kubernetes, the Nodes say which hosts should exist
+     */
+    public Roster(Advertisement self, HostRegister register, boolean hasAuthority, boolean namesGone) {
         this.self = MemberStatus.of(self, MemberStatus.Kind.SELF);
         this.claim = self;
-        this.file = file;
-        this.clock = clock;
+        this.register = register;
+        this.hasAuthority = hasAuthority;
+        this.namesGone = namesGone;
         this.known = new Known(
                 new PassReport.News(
                         List.of(), List.of(), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of()),
                 Status.STARTING,
-                file.last());
+                List.of());
     }
 
     @Override
     public void afterPass(PassReport report) {
-        PassReport.News news = report.news();
-        List<DeadHost> dead = news.departed().isEmpty() && known.dead.isEmpty() ? List.of() : dead(news);
-        known = new Known(news, report.status(), dead);
-        file.keep(dead);
-    }
-
-    /** A host is no longer dead if its name or its node IP is in use again. */
-    private List<DeadHost> dead(PassReport.News news) {
-        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        Stream<DeadHost> died = known.news.known().stream()
-                .filter(node -> !node.isEphemeral() && !leftUnseen.contains(node.boot()))
-                .filter(node -> Optional.ofNullable(news.departed().get(node.name()))
-                        .filter(Departure::isDeath)
-                        .isPresent())
-                .map(node -> new DeadHost(
-                        node.name(),
-                        node.address().reachedAt(),
-                        MemberStatus.of(node, MemberStatus.Kind.DEAD).httpPort(),
-                        now));
-        List<DeadHost> dead = Stream.concat(
-                        died,
-                        known.dead.stream().filter(host -> !news.departed().containsKey(host.name())))
-                .toList();
-        Set<Object> unused = new HashSet<>();
-        dead.forEach(host -> Collections.addAll(unused, host.name(), host.nodeIp()));
-        unused.removeAll(List.of(self.name(), claim.nodeIp()));
-        for (Advertisement node : news.known()) {
-            unused.remove(node.name());
-            unused.remove(node.address().reachedAt());
-        }
-        return dead.stream()
-                .filter(host -> host.isListed(now) && unused.contains(host.name()) && unused.contains(host.nodeIp()))
-                .limit(PeerView.MAX_MEMBERS)
-                .toList();
+        known = new Known(report.news(), report.status(), register.dead());
     }
 
     @Override
@@ -114,9 +85,24 @@ public final class Roster implements Subsystem {
                     .about(waiting.get(0))
                     .advise("'onlink status' there says why"));
         }
+        List<NodeName> gone = gone();
+        if (isComplete() && !gone.isEmpty()) {
+            Problem note = Code.HOSTS_GONE.note(
+                    Problem.some(gone) + (gone.size() == 1 ? " is" : " are") + " gone without leaving the mesh");
+            String purpose = gone.size() == 1 ? "if it is gone for good" : "if they are gone for good";
+            to.problem(
+                    hasAuthority
+                            ? note.advise(purpose + ", run 'onlink forget --authority DIR'")
+                            : note.run(purpose, "onlink forget"));
+        }
     }
 
-    /** Ordered by name. Two hosts can have the same one. Any thread. */
+    /** Returns the hosts that have no routes and are expected back, by name. */
+    public List<NodeName> gone() {
+        return namesGone ? register.gone().stream().map(KnownNode::name).toList() : List.of();
+    }
+
+    /** Returns all hosts by name, including this host and the hosts that died lately. Names can occur twice. */
     public List<MemberStatus> members() {
         Known now = known;
         Map<List<?>, MemberStatus> hosts = new HashMap<>();
@@ -125,16 +111,13 @@ public final class Roster implements Subsystem {
                 (node, kind) -> hosts.putIfAbsent(List.of(node.name(), node.nodeIp()), MemberStatus.of(node, kind));
         hosts.put(List.of(self.name(), claim.nodeIp()), self);
         for (Advertisement node : now.news.known()) {
-            boolean silent = now.status.silent().containsKey(node.name());
-            if (!silent || !leftUnseen.contains(node.boot())) {
-                add.accept(
-                        node,
-                        silent
-                                ? MemberStatus.Kind.SILENT
-                                : node.subnets().isEmpty() ? MemberStatus.Kind.CHOOSING : MemberStatus.Kind.ALIVE);
+            if (!now.status.silent().containsKey(node.name())) {
+                add.accept(node, node.subnets().isEmpty() ? MemberStatus.Kind.CHOOSING : MemberStatus.Kind.ALIVE);
+            } else if (!register.isSaidToHaveLeft(node.name())) {
+                add.accept(node, MemberStatus.Kind.SILENT);
             }
         }
-        // The latest run first.
+        // Gossip may hold several claims of a refused host, and the latest claim counts.
         now.news.alive().stream()
                 .filter(node -> !hosts.containsKey(List.of(node.name(), node.nodeIp())))
                 .sorted(Comparator.comparingLong(Advertisement::generation).reversed())
@@ -149,8 +132,8 @@ public final class Roster implements Subsystem {
     }
 
     /**
-     * The addresses at which a new host finds out whether it is behind NAT, as {@code ADDRESS:PORT}: some public ones, and one in each private
-     * network. Empty if no host has a public address. Any thread.
+     * Returns the members that a new host asks whether it is behind NAT, as {@code ADDRESS:PORT}. The list has some
+     * public addresses, and one address in each private network. It is empty if no host has a public address.
      */
     public List<String> witnesses() {
         Known now = known;
@@ -160,7 +143,7 @@ public final class Roster implements Subsystem {
                         && !now.status.silent().containsKey(node.name()))
                 .sorted(Comparator.comparing(Advertisement::isEphemeral))
                 .toList();
-        // Those without NAT go first: a NAT may not translate between two of its own hosts.
+        // Hosts without NAT go first, because a NAT may not translate between two of its own hosts.
         List<String> outside = all.stream()
                 .filter(node -> !node.publicIp().isPrivate())
                 .sorted(Comparator.comparing(Advertisement::isEphemeral)
@@ -179,7 +162,7 @@ public final class Roster implements Subsystem {
                 : Stream.concat(outside.stream(), inside).distinct().toList();
     }
 
-    /** Where gossip is reached if that is not the node IP: a public address, or that of {@code bind}. By node IP. Any thread. */
+    /** Maps a node IP to the address at which that host receives gossip, if NAT or {@code bind} makes them differ. */
     public Map<Ipv4, Ipv4> publicIps() {
         return Stream.concat(Stream.of(claim), known.news.known().stream())
                 .filter(node -> !node.publicGossipIp().equals(node.nodeIp()))
@@ -187,29 +170,18 @@ public final class Roster implements Subsystem {
                         Advertisement::nodeIp, Advertisement::publicGossipIp, (first, second) -> first));
     }
 
-    /** Whether this host knows the whole mesh. If so, {@link #members} has it from now on. Any thread. */
+    /** Returns whether this host has learned all members of the mesh, so that {@link #members} is complete. */
     public boolean isComplete() {
         return known.status.viewComplete();
     }
 
-    /** The boot ids of the runs that this agent has seen leave. Any thread. */
+    /** Returns the boot ids of the agents whose leaves gossip still remembers. */
     public Set<Long> left() {
         return known.news.left();
     }
 
-    /** Takes what other agents have seen while this one was stopped. No route depends on it. Any thread. */
+    /** Passes on which agents have left according to other members. With grants, that word alone ends no wait. */
     public void haveLeft(Set<Long> boots) {
-        leftUnseen = Set.copyOf(boots);
-    }
-
-    /** Whether other agents say that this run left while this agent was stopped. Any thread. */
-    public boolean hasLeftUnseen(long boot) {
-        return leftUnseen.contains(boot);
-    }
-
-    /** The next run may join another mesh. */
-    @Override
-    public void leave(boolean clean) {
-        file.keep(List.of());
+        register.saidToHaveLeft(boots, !hasAuthority);
     }
 }

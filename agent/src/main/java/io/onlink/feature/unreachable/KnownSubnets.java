@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -56,9 +55,7 @@ public final class KnownSubnets {
      * @return the subnets that have lost their routes, the oldest first, and then those with routes
      */
     public List<Prefix> update(PeerView view, Set<Prefix> networks, NavigableSet<Ip> underlay) {
-        if (!view.equals(last)) {
-            follow(view);
-        }
+        follow(view);
         if (!nodesInLans.isEmpty()) {
             List<Prefix> parts = lost.stream()
                     .flatMap(subnet -> subnet.without(nodesInLans).stream())
@@ -73,7 +70,11 @@ public final class KnownSubnets {
         return Stream.concat(lost.stream(), routed.stream()).toList();
     }
 
-    private void follow(PeerView view) {
+    /** Counts the subnets of these peers as routed, and all other known subnets as lost. */
+    void follow(PeerView view) {
+        if (view.equals(last)) {
+            return;
+        }
         last = view;
         Set<NodeName> present = new HashSet<>();
         lost.addAll(routed);
@@ -105,11 +106,8 @@ public final class KnownSubnets {
         return lost.stream();
     }
 
-    /** Forgets some subnets. The test also gets the last owner, which is unknown for a LAN and for some subnets of earlier runs. */
-    void forget(BiPredicate<Prefix, Optional<NodeName>> which) {
-        last = null;
-        for (Set<Prefix> subnets : List.of(lost, routed)) {
-            subnets.removeIf(subnet -> which.test(subnet, Optional.ofNullable(owners.get(subnet))));
-        }
+    /** Forgets the lost subnets that pass the test. The test gets the last owner too, or null if that is unknown. */
+    void forgetLost(BiPredicate<Prefix, @Nullable NodeName> which) {
+        lost.removeIf(subnet -> which.test(subnet, owners.get(subnet)));
     }
 }

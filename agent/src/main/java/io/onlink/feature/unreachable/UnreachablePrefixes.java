@@ -6,12 +6,12 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.TunnelSettings;
@@ -68,7 +68,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private final boolean required;
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
-    private final List<ReservedSubnets.Reserved> reservedAtStart;
+    private final HostRegister register;
     private final LostLans lostLans = new LostLans();
 
     /** Why prefixes of the overlay get no route. */
@@ -79,19 +79,22 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
-    private List<Peer> peers = List.of();
 
     /** Null before the first dump. */
     private @Nullable KnownSubnets known;
 
     public UnreachablePrefixes(
-            Config config, TunnelSettings links, StateDirectory state, Supplier<List<Ip>> nameServers) {
+            Config config,
+            TunnelSettings links,
+            StateDirectory state,
+            HostRegister register,
+            Supplier<List<Ip>> nameServers) {
         this.config = config;
         this.links = links;
         this.required = config.encrypt() == Config.Encrypt.REQUIRE;
         this.nameServers = nameServers;
         this.file = ListFile.subnets(state);
-        this.reservedAtStart = ListFile.reserved(state).last();
+        this.register = register;
         if (needsAdvice()) {
             LOG.warn("{}", ADVICE);
         }
@@ -133,32 +136,18 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         ownSubnets = subnets;
     }
 
-    /** Without {@code encrypt: require}, the subnets of a host that is gone for good are free for other networks. */
+    /** A stored subnet may have no known owner. {@code onlink forget} names all gone hosts, so it frees that subnet. */
     @Override
     public void departed(Map<NodeName, Departure> hosts) {
-        if (required || known == null || hosts.isEmpty()) {
-            return;
+        boolean forgotten = hosts.values().stream().anyMatch(how -> how.cause() == Departure.Cause.FORGOTTEN);
+        if (forgotten && !required && known != null) {
+            known.forgetLost((subnet, owner) -> owner == null && isInOverlay(subnet));
         }
-        Set<NodeName> gone = new HashSet<>();
-        hosts.forEach((name, how) -> {
-            if (!how.isDeath()) {
-                gone.add(name);
-            }
-        });
-        peers.stream()
-                .filter(peer ->
-                        hosts.containsKey(peer.name()) && peer.features().contains(Feature.EPHEMERAL))
-                .forEach(peer -> gone.add(peer.name()));
-        // The owner of a stored subnet may be unknown, but 'onlink forget' forgets all hosts that are gone.
-        boolean all = hosts.values().stream().anyMatch(how -> how.cause() == Departure.Cause.FORGOTTEN);
-        known.forget((subnet, owner) ->
-                isInOverlay(subnet) && owner.map(gone::contains).orElse(all));
     }
 
     @Override
     public Set<Prefix> desired(Dump dump, PeerView view) {
-
-        peers = view.peers();
+        List<Peer> peers = view.peers();
         NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
         peers.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
         underlay.put(links.nodeIp(), NODE_IP);
@@ -166,9 +155,13 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             List<Advertisement> cached = PeerCacheFile.read(config.stateDir());
             cached.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
             known = new KnownSubnets(earlierSubnets(dump, cached));
-            for (ReservedSubnets.Reserved one : reservedAtStart) {
+            for (ReservedSubnets.Reserved one : register.reserved().oldestFirst()) {
                 known.wasOf(one.subnet(), one.owner());
             }
+        }
+        known.follow(view);
+        if (!required) {
+            known.forgetLost((subnet, owner) -> owner != null && !register.expects(owner));
         }
         Set<Prefix> networks = new HashSet<>(ownSubnets);
         networks.addAll(networks(config, dump));

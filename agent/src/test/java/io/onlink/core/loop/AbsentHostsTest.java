@@ -228,7 +228,7 @@ class AbsentHostsTest {
     @Test
     void forgettingIsFinal() throws InterruptedException {
         silence(B);
-        a.exclusions.forget(List.of(B.name()));
+        a.register.forget(List.of(B.name()));
         assertFinal();
     }
 

@@ -9,8 +9,9 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.SubnetChoice;
+import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Reachability;
-import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.daemon.Node;
 import io.onlink.feature.path.Paths;
 import io.onlink.linux.model.KernelException;
@@ -30,7 +31,8 @@ public final class BareAgent {
     public static final Duration RESYNC = Duration.ofSeconds(30);
 
     private final Node node;
-    private final ReservedSubnets reserved;
+    private final HostRegister register;
+    private final Exclusions exclusions;
     private final LongSupplier clock;
     private final EventQueue events = new EventQueue();
     private @Nullable Agent agent;
@@ -39,8 +41,9 @@ public final class BareAgent {
     private @Nullable PassReport last;
     private long due;
 
-    public BareAgent(Node node, ReservedSubnets reserved, LongSupplier clock) {
-        this.reserved = reserved;
+    public BareAgent(Node node, HostRegister register, Exclusions exclusions, LongSupplier clock) {
+        this.register = register;
+        this.exclusions = exclusions;
         this.node = node;
         this.clock = clock;
     }
@@ -66,7 +69,8 @@ public final class BareAgent {
         agent = node.agent(node.context(membership, events, clock)
                 .askHosts(askHost)
                 .storePeers(keep)
-                .reserved(reserved)
+                .register(register)
+                .exclusions(exclusions)
                 .paths(paths::table, paths)
                 .reportTo(report -> {
                     last = report;
@@ -82,7 +86,12 @@ public final class BareAgent {
             Membership membership,
             SubnetSearch.LocalUse usedHere) {
         search = new SubnetSearch(
-                options, former, reserved.with(node.gossipSettings().remembered()), membership, usedHere, clock);
+                options,
+                former,
+                register.reserved().with(node.gossipSettings().remembered()),
+                membership,
+                usedHere,
+                clock);
     }
 
     /** Returns false unless it looks for a subnet, and the acknowledgement is well-formed. */

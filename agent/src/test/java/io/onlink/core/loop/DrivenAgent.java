@@ -6,17 +6,21 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.claim.ClaimPolicies;
 import io.onlink.core.mesh.claim.SubnetAcks;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
-import io.onlink.core.mesh.member.ReservedSubnets;
+import io.onlink.core.mesh.member.MemoryFiles;
 import io.onlink.core.route.FakeKernel;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.TunnelSettings;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,11 +57,14 @@ public final class DrivenAgent {
     final Exclusions exclusions = Exclusions.none();
 
     final List<String> givenOut = new ArrayList<>();
-    List<ReservedSubnets.Reserved> storedReserved = List.of();
-    final ReservedSubnets reserved = new ReservedSubnets(
-            List.of(),
-            list -> storedReserved = list,
-            (held, taker) -> givenOut.add(held.subnet() + " from " + held.owner() + " to " + taker));
+    final MemoryFiles files = new MemoryFiles();
+    final HostRegister register =
+            new HostRegister(files.hosts(), node -> false, InstantSource.system(), new HostRegister.Listener() {
+                @Override
+                public void givenOut(Reservations.Held held, NodeName taker) {
+                    givenOut.add(held.subnet() + " from " + held.owner() + " to " + taker);
+                }
+            });
     final List<Advertisement> acknowledged = new ArrayList<>();
 
     /** The claims whose addresses the agent has asked. */
@@ -137,7 +144,7 @@ public final class DrivenAgent {
                 .reportTo(reports::add)
                 .keyProofs(proofs)
                 .exclusions(exclusions)
-                .reserved(reserved)
+                .register(register)
                 .storeClaim(storedClaims::add)
                 .cachedPeers(cachedPeers)
                 .storePeers(storedPeers::add);

@@ -9,9 +9,9 @@ import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.MemberTable;
-import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.Hops;
 import io.onlink.core.status.Code;
 import io.onlink.linux.model.Change;
@@ -37,7 +37,7 @@ class LoopProblemsTest {
     private final MemberTable members = new MemberTable(
             new MemberTable.Policy(Duration.ofMinutes(1), false, true, member -> true),
             KeyProofs.none(),
-            ReservedSubnets.of(List.of()),
+            HostRegister.inMemory(),
             name -> false);
     private final LocalClaim claim =
             new LocalClaim(Claims.atA().self(), Claims.atA().rules());

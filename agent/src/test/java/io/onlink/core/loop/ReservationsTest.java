@@ -11,7 +11,6 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
-import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.HeldSubnets;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.core.mesh.member.ReservedSubnets;
@@ -67,7 +66,7 @@ class ReservationsTest {
         a.step(500_000);
         assertThat(alive(C, N)).containsExactly("b 10.42.2.0/24 1");
         assertThat(a.acknowledged).isEmpty();
-        assertThat(a.storedReserved).hasToString("[b 172.16.165.2 10.42.2.0/24]");
+        assertThat(a.files.reserved).hasToString("[b 172.16.165.2 10.42.2.0/24]");
     }
 
     @Test
@@ -76,7 +75,7 @@ class ReservationsTest {
         assertThat(alive(C, wants("b 172.16.165.2", "10.42.2.0/24"))).isEmpty();
         assertThat(a.acknowledged).hasSize(1);
         alive(B, C);
-        assertThat(a.storedReserved).isEmpty();
+        assertThat(a.files.reserved).isEmpty();
         assertThat(a.givenOut).isEmpty();
     }
 
@@ -104,23 +103,23 @@ class ReservationsTest {
             }
             case "forget" -> {
                 a.step(3600);
-                a.exclusions.forget(List.of(B.name()));
+                a.register.forget(List.of(B.name()));
             }
-            case "remove" -> a.exclusions.drop(List.of(B.name()), Departure.Cause.REMOVED);
+            case "remove" -> a.register.remove(List.of(B.name()));
             case "deleted Node" -> a.events.deleted(B);
             default -> {}
         }
         a.step(0);
         assertThat(alive(C, N)).isEmpty();
         assertThat(a.acknowledged).containsExactly(N);
-        assertThat(a.storedReserved).isEmpty();
+        assertThat(a.files.reserved).isEmpty();
     }
 
     @Test
     void refusedClaimReservesNothing() throws InterruptedException {
         dies(Claims.one("b 172.16.165.2 10.42.1.0/24 @0"));
         dies(Claims.one("d 172.16.165.4 10.42.3.0/24 @9"));
-        assertThat(a.reserved.all()).isEmpty();
+        assertThat(a.register.reserved().oldestFirst()).isEmpty();
     }
 
     @Test
@@ -143,7 +142,7 @@ class ReservationsTest {
         dies(B);
         alive(C, Claims.one("n 172.16.165.9 10.42.2.0/24"));
         assertThat(a.givenOut).containsExactly("10.42.2.0/24 from b to n");
-        assertThat(a.storedReserved).isEmpty();
+        assertThat(a.files.reserved).isEmpty();
     }
 
     @Test
@@ -154,7 +153,7 @@ class ReservationsTest {
                 .content(StandardCharsets.ISO_8859_1)
                 .startsWith("onlink reserved 1\nb 172.16.165.2 fd42:0:0:200::/64\n");
         HeldSubnets held = new HeldSubnets(
-                ReservedSubnets.of(ListFile.reserved(StateDirectory.of(state)).last()));
+                new ReservedSubnets(ListFile.reserved(StateDirectory.of(state)).last()));
         Prefix ipv6 = Prefix.parse("fd42:0:0:200::/64");
         Advertisement both =
                 overTheWire(N.reserving(new Reservations(N.reservations().wanted(), Optional.of(ipv6), List.of())));
@@ -170,7 +169,8 @@ class ReservationsTest {
 
     @Test
     void bootingMemberSpeaksForThePeersOfItsLastRun() {
-        assertThat(new HeldSubnets(a.reserved.with(List.of(B))).objectsTo(N)).isTrue();
+        assertThat(new HeldSubnets(a.register.reserved().with(List.of(B))).objectsTo(N))
+                .isTrue();
     }
 
     private static Advertisement overTheWire(Advertisement claim) {

@@ -32,7 +32,7 @@ class SubnetSearchTest {
             ChoiceOptions.of(
                     Claims.one("m 172.16.0.13 @0"), ClaimPolicies.of(OVERLAY, 8, Optional.empty()), OVERLAY, 24),
             Optional.empty(),
-            ReservedSubnets.of(List.of()),
+            new ReservedSubnets(List.of()),
             new Unheard(),
             () -> {
                 reads++;

@@ -11,8 +11,8 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Departure;
-import io.onlink.core.state.ListFile;
-import io.onlink.core.state.StateDirectory;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.Registers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,14 +37,17 @@ class RosterTest {
     Path state;
 
     private Instant now = Instant.parse("2026-01-31T12:00:00Z");
+    private HostRegister register;
     private Roster roster;
 
     @BeforeEach
     void start() {
-        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), ListFile.dead(StateDirectory.of(state)), () -> now);
+        register = Registers.in(state, () -> now);
+        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, false, true);
     }
 
-    private String pass(String alive, String known, Map<NodeName, Departure> departed) {
+    private String pass(String alive, String known) {
+        Registers.hear(register, Claims.of(known));
         roster.afterPass(Reports.of(
                 Status.STARTING,
                 new PassReport.News(
@@ -53,7 +56,7 @@ class RosterTest {
                         List.of(),
                         Set.of(),
                         OptionalLong.empty(),
-                        departed,
+                        Map.of(),
                         List.of())));
         return roster.members().stream()
                 .map(member -> member.name() + ":" + member.kind())
@@ -61,12 +64,13 @@ class RosterTest {
     }
 
     private String pass(String members) {
-        return pass(members, members, Map.of());
+        return pass(members, members);
     }
 
     private String loseB(Departure.Cause cause) {
         pass(B + "\n" + C);
-        return pass(C, C, Map.of(new NodeName("b"), new Departure(cause, 0)));
+        Registers.lose(register, Claims.one(B), cause);
+        return pass(C);
     }
 
     @ParameterizedTest
@@ -95,20 +99,33 @@ class RosterTest {
     void nameOrAddressInUseEndsTheEntry(String successor) {
         loseB(Departure.Cause.NO_ANSWER);
 
-        assertThat(pass(successor)).doesNotContain("DEAD");
-        assertThat(pass("")).isEqualTo("a:SELF");
+        assertThat(pass(C + "\n" + successor)).doesNotContain("DEAD");
+        Registers.lose(register, Claims.one(successor), Departure.Cause.LEFT);
+        assertThat(pass(C)).isEqualTo("a:SELF c:ALIVE");
     }
 
     @Test
     void leaveThatOnlyOthersHaveSeenIsNoDeath() {
+        Registers.pass(register, Claims.of(B), Set.of(new NodeName("b")));
         roster.haveLeft(Set.of(Claims.one(B).boot()));
 
-        assertThat(loseB(Departure.Cause.EXPIRED)).isEqualTo("a:SELF c:ALIVE");
+        assertThat(pass(C)).isEqualTo("a:SELF c:ALIVE");
+        assertThat(roster.gone()).isEmpty();
+    }
+
+    @Test
+    void withGrantsTheWordOfOtherMembersEndsNoWait() {
+        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, true, true);
+        Registers.pass(register, Claims.of(B), Set.of(new NodeName("b")));
+        roster.haveLeft(Set.of(Claims.one(B).boot()));
+
+        assertThat(pass(C)).isEqualTo("a:SELF c:ALIVE");
+        assertThat(roster.gone()).hasToString("[b]");
     }
 
     @Test
     void hostWhoseClaimDoesNotCountIsListed() {
-        assertThat(pass(B + "\n" + C + "\nb 192.0.2.9\na 192.0.2.1", B, Map.of()))
+        assertThat(pass(B + "\n" + C + "\nb 192.0.2.9\na 192.0.2.1", B))
                 .isEqualTo("a:SELF b:ALIVE b:REFUSED c:REFUSED");
     }
 
@@ -134,11 +151,8 @@ class RosterTest {
 
     @Test
     void ephemeralHostIsNotListedAsDead() {
-        List<Advertisement> known = List.of(Claims.ephemeral(B));
-        roster.afterPass(Reports.of(
-                Status.STARTING,
-                new PassReport.News(known, known, List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
-        assertThat(pass("", "", Map.of(new NodeName("b"), new Departure(Departure.Cause.NO_ANSWER, 0))))
-                .isEqualTo("a:SELF");
+        Registers.hear(register, List.of(Claims.ephemeral(B)));
+
+        assertThat(pass("")).isEqualTo("a:SELF");
     }
 }

@@ -15,10 +15,10 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
-import io.onlink.core.mesh.member.ReservedSubnets;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.Registers;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.TunnelSettings;
-import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -26,6 +26,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,13 +50,16 @@ class UnreachablePrefixesTest {
     @TempDir
     Path state;
 
+    private HostRegister register;
+
     private UnreachablePrefixes prefixes(String flags) throws Exception {
         String all = "--config=/dev/null --node-name=a --tunnel=tunl1 --subnet=10.42.1.0/24 --state-dir=" + state + " "
                 + flags;
         Config config = FreshHost.reader().read(List.of(all.split(" ", -1)), Map.of());
         TunnelSettings own = new TunnelSettings("tunl0", config.subnets(), NODE_IP, 0, "", true);
+        register = Registers.in(state, InstantSource.system());
         UnreachablePrefixes prefixes = new UnreachablePrefixes(
-                config, own, StateDirectory.of(config.stateDir()), () -> List.of(Ip.parse("10.53.0.53")));
+                config, own, StateDirectory.of(config.stateDir()), register, () -> List.of(Ip.parse("10.53.0.53")));
         prefixes.resolvedSeeds(() -> Set.of(Ipv4.parse("10.54.0.1")));
         return prefixes;
     }
@@ -76,6 +80,7 @@ class UnreachablePrefixesTest {
             Reconciler reconciler = reconciler(kernel).with(prefixes);
             for (String claims : peers) {
                 PeerView view = PeerView.of(Claims.atA(), Claims.of(claims));
+                Registers.hear(register, Claims.of(claims));
                 assertThat(reconciler.reconcile(dump -> view, dst -> true).failures())
                         .isEmpty();
                 assertThat(reconciler.reconcile(dump -> view, dst -> true).applied())
@@ -211,7 +216,13 @@ class UnreachablePrefixesTest {
             prefixes.install(kernel);
             Reconciler reconciler = reconciler(kernel).with(prefixes);
             for (PeerView view : views) {
+                Registers.hear(register, Claims.of(B));
                 reconciler.reconcile(dump -> view, dst -> true);
+            }
+            if (cause == Departure.Cause.FORGOTTEN) {
+                register.forget(List.of(new NodeName("b")));
+            } else {
+                Registers.lose(register, Claims.one(B), cause);
             }
             reconciler.departed(Map.of(new NodeName("b"), new Departure(cause, 0)));
             reconciler.reconcile(dump -> PeerView.EMPTY, dst -> true);
@@ -246,14 +257,21 @@ class UnreachablePrefixesTest {
 
     /** The subnet is from the previous run. Host b is removed or forgotten. */
     @ParameterizedTest
-    @CsvSource({"'', REMOVED, true", "c, REMOVED, true", "c, FORGOTTEN, true", "b, REMOVED, false"})
+    @CsvSource({
+        "'', REMOVED, true",
+        "c, REMOVED, true",
+        "c, FORGOTTEN, true",
+        "b, REMOVED, false",
+        "'', FORGOTTEN, false"
+    })
     void commandUncoversOnlyTheSubnetOfItsHost(String owner, Departure.Cause cause, boolean unreachable)
             throws Exception {
         Namespace.inside(() -> {
             departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.NO_ANSWER, withB());
+            register.clear();
             if (!owner.isEmpty()) {
-                ListFile.reserved(StateDirectory.of(state))
-                        .keep(List.of(ReservedSubnets.Reserved.parse(owner + " 172.16.165.244 10.42.2.0/24")));
+                Registers.hear(register, Claims.of(owner + " 172.16.165.244 10.42.2.0/24"));
+                Registers.hear(register, List.of());
             }
             departs("--overlay-cidr=10.42.0.0/16", cause);
             assertThat(routes()).isEqualTo(unreachable ? TO_B : "");

@@ -1,25 +1,29 @@
 package io.onlink.core.mesh.member;
 
 import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A host that lost its routes without a leave. Only monitoring uses this.
+ * A dead host has lost its routes without a leave. Only monitoring uses this record.
  *
- * @param httpPort as in its last {@code Attachment}; -1 if its agent did not tell
- * @param since by the wall clock, which is the only one that survives a restart
+ * @param httpPort the port at which the host served metrics; 0 if it served none, and -1 if its agent did not tell
+ * @param since the time of the death by the wall clock, which is the only clock that survives a restart
  */
 public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) {
-    /** How long a dead host stays listed. Its alert fires after five minutes. */
+    /** Monitoring lists a dead host for this time. The alert for that host fires after five minutes. */
     public static final Duration LISTED = Duration.ofHours(1);
 
-    /**
-     * Reads the form of {@link #toString}.
-     *
-     * @throws IllegalArgumentException if the line has another one
-     */
+    static DeadHost of(Advertisement claim, Instant since) {
+        boolean tellsPort = claim.features().contains(Feature.REPORTS);
+        int httpPort = tellsPort ? claim.attachment().httpPort() : -1;
+        return new DeadHost(claim.name(), claim.address().reachedAt(), httpPort, since);
+    }
+
+    /** Reads a line of the state file {@code dead}; throws {@link IllegalArgumentException} if it is damaged. */
     public static DeadHost parse(String line) {
         if (!line.matches("\\S+ \\S+ (-1|[0-9]{1,5}) [0-9]{1,12}")) {
             throw new IllegalArgumentException("a line is not NAME ADDRESS PORT SECONDS");
@@ -32,12 +36,12 @@ public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) 
                 Instant.ofEpochSecond(Long.parseLong(words[3])));
     }
 
-    /** A clock that was set back does not keep it for longer. */
+    /** Returns whether monitoring still lists the host. A clock that was set back does not prolong the listing. */
     public boolean isListed(Instant now) {
         return Duration.between(since, now).abs().compareTo(LISTED) < 0;
     }
 
-    /** Name, node IP, port and seconds since 1970. */
+    /** Returns the line for the state file, with name, node IP, port and seconds since 1970. */
     @Override
     public String toString() {
         return name + " " + nodeIp + " " + httpPort + " " + since.getEpochSecond();

@@ -1,38 +1,39 @@
 package io.onlink.core.mesh.member;
 
 /**
- * Why a peer has lost its routes.
+ * A departure says why a peer has lost its routes, or why the mesh has stopped waiting for a host without routes.
  *
- * @param lostAt when it lost them. Without an answer: when it fell silent, or when its host last answered; monotonic clock, nanoseconds
+ * @param lostAt the time of the event, in nanoseconds of a monotonic clock. For a host that does not answer, it is the
+ *     time when gossip lost the agent, or when the host last answered
  */
 public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
-    /** Whether the host may only be out of reach. */
-    public boolean isDeath() {
-        return cause == Cause.NO_ANSWER || cause == Cause.EXPIRED;
-    }
-
-    /** Whether the mesh does not trust the host any more. */
+    /** Returns whether the mesh does not trust the host any more. */
     public boolean isExpulsion() {
         return cause == Cause.EXPELLED || cause == Cause.REMOVED;
     }
 
-    /** The event that removed the peer. */
+    /** One of these events has caused the departure. */
     public enum Cause {
-        /** Its agent announced that it leaves. */
+        /** The host's agent has announced its leave. */
         LEFT,
-        /** Its host does not answer, while other peers are heard. */
+        /** The host does not answer, while other peers are heard. */
         NO_ANSWER,
-        /** Its host answered on the underlay only, for longer than {@code hold}. */
+        /** The host has answered only on the underlay, or could not be asked, for longer than the settings allow. */
         EXPIRED,
-        /** A live node has its node IP. */
+        /** A live node has the host's node IP. */
         REPLACED,
-        /** A mesh key was deleted, and it has not answered under a remaining one. */
+        /** A mesh key was deleted, and the host has not answered under a remaining key. */
         EXPELLED,
-        /** Its agent is silent, and its Kubernetes Node was deleted. */
+        /** The host's agent is silent, and its Kubernetes Node was deleted. */
         DELETED,
-        /** By {@code onlink remove}, or left behind by a rotation. */
+        /** {@code onlink remove} has taken the host out, or a change of the mesh key has left it behind. */
         REMOVED,
-        /** By {@code onlink forget}. The peer had lost its routes before. */
-        FORGOTTEN
+        /** {@code onlink forget} has named the host, which had lost its routes before. */
+        FORGOTTEN;
+
+        /** Returns whether the host may have died, or may only be out of reach. */
+        boolean isDeath() {
+            return this == NO_ANSWER || this == EXPIRED;
+        }
     }
 }

@@ -4,8 +4,6 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,12 +12,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The hosts that a command has taken out of the mesh. Orders write it, and the loop reads it. Any thread. */
+/**
+ * The exclusions say whose claims must be refused, after {@code onlink remove} or a change of the mesh key. The thread
+ * of the orders writes them, and the loop reads them.
+ */
 public final class Exclusions {
-    /** The maximum number of removals; the oldest is forgotten. */
+    /** At most this many removals are kept. Beyond that, the oldest removal is forgotten. */
     public static final int MAX_REMOVALS = 256;
 
-    /** The loop has had a pass by then. */
+    /** A removal counts as recent for this time, in which the loop is sure to run a pass. */
     private static final Duration LATELY = Duration.ofSeconds(10);
 
     private final Consumer<List<Removal>> store;
@@ -27,11 +28,10 @@ public final class Exclusions {
     private volatile Map<NodeName, List<Removal>> byName = Map.of();
     private Optional<Set<NodeName>> kept = Optional.empty();
     private OptionalLong removedAt = OptionalLong.empty();
-    private final Map<NodeName, Departure.Cause> dropped = new HashMap<>();
     private boolean news;
     private volatile List<Advertisement> heard = List.of();
 
-    /** {@code store} keeps the removals for the next run, without waiting. */
+    /** Continues with the stored removals. {@code store} keeps them for the next start, without waiting. */
     public Exclusions(List<Removal> stored, Consumer<List<Removal>> store) {
         this.store = store;
         use(stored);
@@ -47,7 +47,7 @@ public final class Exclusions {
                 .collect(Collectors.groupingBy(removal -> removal.node().name()));
     }
 
-    /** The oldest first. */
+    /** Returns all removals, beginning with the oldest. */
     public synchronized List<Removal> removals() {
         return removals;
     }
@@ -70,7 +70,7 @@ public final class Exclusions {
         return byName.containsKey(claim.name()) && isRemoved(KnownNode.of(claim, 0));
     }
 
-    /** The removed runs that gossip still hears. */
+    /** Returns the claims of the removed hosts whose agents gossip still hears. */
     public List<Advertisement> heard() {
         return heard;
     }
@@ -79,7 +79,7 @@ public final class Exclusions {
         heard = List.copyOf(runs);
     }
 
-    /** Whether a removal has just arrived. */
+    /** Returns whether a removal has arrived within the last ten seconds. */
     public synchronized boolean hasRemovedLately(long now) {
         return removedAt.isPresent() && now - removedAt.getAsLong() < LATELY.toNanos();
     }
@@ -90,25 +90,7 @@ public final class Exclusions {
         news = true;
     }
 
-    /** Carries out {@code onlink forget} for these hosts without routes. */
-    public void forget(Collection<NodeName> names) {
-        drop(names, Departure.Cause.FORGOTTEN);
-    }
-
-    /** The mesh no longer expects these hosts back, if they have lost their routes. */
-    public synchronized void drop(Collection<NodeName> names, Departure.Cause cause) {
-        names.forEach(name -> dropped.put(name, cause));
-        news = true;
-    }
-
-    /** Returns each host once. */
-    synchronized Map<NodeName, Departure.Cause> takeDropped() {
-        Map<NodeName, Departure.Cause> hosts = new HashMap<>(dropped);
-        dropped.clear();
-        return hosts;
-    }
-
-    /** Whether the loop has something to read. */
+    /** Returns whether there is a removal or a retired key that the loop has not applied yet. */
     public synchronized boolean hasNews() {
         return news;
     }

@@ -10,32 +10,36 @@ import io.onlink.core.mesh.Reservations.Held;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Knows the subnets that gossip does not show to a node that chooses its subnet: those of silent peers, reserved ones, and its own former ones. */
+/**
+ * This class answers the hosts that are choosing a subnet. It names the subnets that gossip does not show them: the
+ * subnets of silent peers, reserved subnets, and the subnets that the choosing host itself had before.
+ */
 public final class HeldSubnets {
-    /** The maximum number of nodes whose subnets are remembered. */
-    private static final int MAX_FORMER = 1000;
+    private final Supplier<ReservedSubnets> reserved;
+    private final Function<NodeName, List<Prefix>> lastSubnets;
 
-    /** Subnets of nodes that are gone or have restarted without any. */
-    private final Map<NodeName, List<Prefix>> former = new LinkedHashMap<>();
-
-    private final ReservedSubnets reserved;
-
-    /** The boot ids of the older agents that have found no free subnet. They take a reserved subnet only if no member objects. */
+    /** These agents, each with its boot id, do not know reservations, and have found no free subnet. */
     private final Map<NodeName, Long> foundNothing = new HashMap<>();
 
-    public HeldSubnets(ReservedSubnets reserved) {
-        this.reserved = reserved;
+    HeldSubnets(HostRegister register) {
+        this.reserved = register::reserved;
+        this.lastSubnets = register::lastSubnets;
     }
 
-    /** A peer advertises no subnet now. */
+    /** Answers from fixed reservations, for an agent that is still choosing its own subnet. */
+    public HeldSubnets(ReservedSubnets reserved) {
+        this.reserved = () -> reserved;
+        this.lastSubnets = name -> List.of();
+    }
+
+    /** Notes a claim without subnets. An older agent that has given up its search may take a reserved subnet next. */
     void claimsNothing(Advertisement before, Advertisement now) {
-        remember(before);
         if (!now.features().contains(Feature.KNOWS_RESERVATIONS)
                 && before.reservations().wanted().isPresent()
                 && now.reservations().wanted().isEmpty()) {
@@ -47,22 +51,11 @@ public final class HeldSubnets {
         foundNothing.remove(name);
     }
 
-    void remember(Advertisement node) {
-        if (!node.subnets().isEmpty()) {
-            former.remove(node.name()); // the latest is last
-            former.put(node.name(), node.subnets());
-            former.keySet().stream()
-                    .limit(Math.max(0, former.size() - MAX_FORMER))
-                    .toList()
-                    .forEach(former::remove);
-        }
-    }
-
     /**
-     * What this node has to tell the nodes that are choosing.
+     * Returns the subnets that this agent must name to the hosts that are choosing a subnet.
      *
      * @param silent the owners of subnets that gossip does not show: silent peers, and acknowledged choosers
-     * @param told what this node has told already
+     * @param told the subnets that this agent names already
      */
     public List<Held> toTell(Supplier<Stream<Advertisement>> alive, Supplier<Stream<Peer>> silent, List<Held> told) {
         List<Held> held = new ArrayList<>();
@@ -82,7 +75,7 @@ public final class HeldSubnets {
                             .filter(node.reservations()::wants)
                             .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
             if (onlyReserved.addAll(inTheWay(node, expected))) {
-                // The chooser tries the following subnets next.
+                // The chooser tries the higher subnets next, so it learns of their reservations in advance.
                 expected.stream()
                         .filter(one -> one.subnet().compareTo(wanted) > 0)
                         .sorted(Comparator.comparing(Held::subnet))
@@ -90,7 +83,7 @@ public final class HeldSubnets {
                         .forEach(ahead::add);
             }
         }
-        // One node that says it is enough.
+        // This agent need not name a subnet that another member names already.
         return Stream.of(held, onlyReserved, ahead)
                 .flatMap(List::stream)
                 .filter(one -> told.contains(one)
@@ -101,7 +94,7 @@ public final class HeldSubnets {
                 .toList();
     }
 
-    /** Whether the chooser wants a reserved subnet, or has had another subnet than the one that it wants. */
+    /** Returns whether the chooser wants a reserved subnet, or has had another subnet than the one that it wants. */
     public boolean objectsTo(Advertisement chooser) {
         List<Held> expected = reservedFor(chooser);
         List<Prefix> before = earlierSubnets(chooser, expected);
@@ -116,16 +109,18 @@ public final class HeldSubnets {
     private List<Held> reservedFor(Advertisement chooser) {
         return Long.valueOf(chooser.boot()).equals(foundNothing.get(chooser.name()))
                 ? List.of()
-                : reserved.heldFor(chooser);
+                : reserved.get().heldFor(chooser);
     }
 
     private List<Prefix> earlierSubnets(Advertisement chooser, List<Held> expected) {
-        return former.getOrDefault(
-                chooser.name(),
-                expected.stream()
-                        .filter(one -> one.owner().equals(chooser.name()))
-                        .map(Held::subnet)
-                        .toList());
+        List<Prefix> last = lastSubnets.apply(chooser.name());
+        if (!last.isEmpty()) {
+            return last;
+        }
+        return expected.stream()
+                .filter(one -> one.owner().equals(chooser.name()))
+                .map(Held::subnet)
+                .toList();
     }
 
     private static List<Held> inTheWay(Advertisement chooser, List<Held> expected) {

@@ -6,6 +6,7 @@ import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations.Held;
+import io.onlink.core.mesh.claim.OwnedSubnets;
 import io.onlink.core.mesh.member.Departure.Cause;
 import io.onlink.core.mesh.member.PeerRecord.Absent;
 import io.onlink.core.mesh.member.PeerRecord.Alive;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table decides which peers have routes. {@link PeerState} explains the states and the events that change them.
+ * The table reports each change to the {@link HostRegister}, which decides whether a host without routes is expected.
  *
  * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
@@ -81,7 +83,7 @@ public final class MemberTable {
     private final Evidence evidence;
     private final HeardRuns runs;
     private final HeldSubnets subnets;
-    private final ReservedSubnets reserved;
+    private final HostRegister register;
 
     /** The map has the alive, silent and absent peers. Gossip reports them by name, and that order saves sorting. */
     private final Map<NodeName, PeerRecord> records = new LinkedHashMap<>();
@@ -99,9 +101,9 @@ public final class MemberTable {
     /** The last question found this host isolated, and no peer has been heard since. Questions are rarer then. */
     private boolean alone;
 
-    public MemberTable(Policy policy, KeyProofs proofs, ReservedSubnets reserved, Evidence evidence) {
-        this.reserved = reserved;
-        this.subnets = new HeldSubnets(reserved);
+    public MemberTable(Policy policy, KeyProofs proofs, HostRegister register, Evidence evidence) {
+        this.register = register;
+        this.subnets = new HeldSubnets(register);
         this.evidence = evidence;
         this.proofs = proofs;
         this.keyExpiry = new KeyExpiry(proofs, this::hearsPeerWithKey, this::keepsRoutesAlone);
@@ -117,13 +119,14 @@ public final class MemberTable {
         } else if (next instanceof Absent peer) {
             absent.add(peer);
         }
+        if (next.state.hasRoutes()) {
+            register.routed(next.claim, next instanceof Alive);
+        }
     }
 
-    /** Takes a peer out of the table, as gone or former. */
-    private void drop(PeerRecord peer, PeerState state, PeerState.Reason reason) {
-        if (state == PeerState.FORMER) {
-            reserved.free(peer.name()::equals);
-        }
+    /** Takes a peer out of the table. The register says whether that peer is gone or former. */
+    private void drop(PeerRecord peer, PeerState.Reason reason) {
+        PeerState state = register.expects(peer.name()) ? PeerState.GONE : PeerState.FORMER;
         noteChange(peer.name(), records.remove(peer.name()), state, reason);
     }
 
@@ -191,16 +194,21 @@ public final class MemberTable {
         if (claim == null) {
             return;
         }
-        if (claim.subnets().isEmpty()) {
-            subnets.claimsNothing(before, claim);
-            evidence.accepted(claim.name()).filter(any -> !claim.isEphemeral()).ifPresent(reserved::reserve);
-        }
         alone &= !(peer instanceof Silent);
         if (!(peer instanceof Alive)) {
             enter(new Alive(claim), Event.HEARD);
         } else if (!isSameObject(claim, before)) {
             records.put(claim.name(), new Alive(claim));
+            register.routed(claim, true);
         }
+        if (claim.subnets().isEmpty()) {
+            subnets.claimsNothing(before, claim);
+            reserveSubnets(claim.name());
+        }
+    }
+
+    private void reserveSubnets(NodeName name) {
+        evidence.accepted(name).ifPresent(peer -> register.reserve(name, peer.subnets()));
     }
 
     @SuppressWarnings("ReferenceEquality") // Gossip reports an unchanged claim as the same object.
@@ -213,21 +221,16 @@ public final class MemberTable {
         runs.forget(peer.claim);
         subnets.forgetSearch(peer.name());
         left += cause == Cause.LEFT || cause == Cause.DELETED || cause == Cause.REMOVED ? 1 : 0;
-        if (cause != Cause.LEFT && cause != Cause.REMOVED) {
-            subnets.remember(peer.claim);
-        }
+        boolean expected = register.lost(peer.name(), cause);
+        reserveSubnets(peer.name());
         Departure why = new Departure(cause, now);
-        boolean expected = !peer.claim.isEphemeral() && (why.isDeath() || cause == Cause.EXPELLED);
-        if (expected) {
-            evidence.accepted(peer.name()).ifPresent(reserved::reserve);
-        }
         if (cause == Cause.NO_ANSWER && peer instanceof Silent unanswered) {
             why = new Departure(cause, unanswered.answeredAt);
             if (expected && beginAbsence(unanswered, why, now)) {
                 return;
             }
         }
-        drop(peer, expected ? PeerState.GONE : PeerState.FORMER, why);
+        drop(peer, why);
     }
 
     /** Makes a silent peer absent. Returns false if its host cannot be asked, or may have only a deleted mesh key. */
@@ -359,7 +362,7 @@ public final class MemberTable {
         if (answer == Reachability.UNDERLAY && !peer.absence.relayed()) {
             peer.onUnderlaySince = OptionalLong.of(peer.onUnderlaySince.orElse(now));
             if (isHoldOver(peer.onUnderlaySince.getAsLong(), now)) {
-                drop(peer, PeerState.GONE, Event.DISPLACED);
+                drop(peer, Event.DISPLACED);
                 return true;
             }
             if (!hadRoute) {
@@ -374,17 +377,23 @@ public final class MemberTable {
     /** Stops asking an absent peer that can no longer return without its agent. Returns whether it has stopped. */
     private boolean endAbsenceIfDue(Absent peer, Set<Ipv4> takenNodeIps, long now) {
         if (now - peer.until >= 0) {
-            drop(peer, PeerState.GONE, Event.TIME_IS_UP);
-        } else if (evidence.mustNotReturn(peer.claim)) {
-            drop(peer, PeerState.GONE, Event.MUST_NOT_RETURN);
+            drop(peer, Event.TIME_IS_UP);
+        } else if (!register.expects(peer.name()) || evidence.mustNotReturn(peer.claim)) {
+            drop(peer, Event.MUST_NOT_RETURN);
         } else if (takenNodeIps.contains(peer.claim.nodeIp())) {
-            drop(peer, PeerState.GONE, Event.DISPLACED);
+            drop(peer, Event.DISPLACED);
         }
         return !records.containsKey(peer.name());
     }
 
     /** Gives up the cached peers that were out of reach for too long, and the absent peers that cannot return. */
     public void expire(long now) {
+        register.takeEnded().forEach((name, cause) -> {
+            departures.put(name, new Departure(cause, now));
+            if (records.get(name) instanceof Absent peer) {
+                drop(peer, new Departure(cause, now));
+            }
+        });
         if (now - cachedUntil >= 0) {
             silent.peers().filter(peer -> peer.cached).toList().forEach(peer -> endRoutes(peer, Cause.EXPIRED, now));
         }
@@ -402,7 +411,7 @@ public final class MemberTable {
                     .filter(peer -> peer.absence.peer().subnets().stream()
                             .anyMatch(subnet -> owned.ownerOf(subnet).isPresent()))
                     .toList()
-                    .forEach(peer -> drop(peer, PeerState.GONE, Event.DISPLACED));
+                    .forEach(peer -> drop(peer, Event.DISPLACED));
         }
     }
 
@@ -410,7 +419,8 @@ public final class MemberTable {
     public boolean deleted(Advertisement run, long now) {
         PeerRecord peer = records.get(run.name());
         if (peer instanceof Absent) {
-            drop(peer, PeerState.FORMER, Event.NODE_DELETED);
+            register.lost(run.name(), Cause.DELETED);
+            drop(peer, new Departure(Cause.DELETED, now));
             return true;
         }
         if (peer instanceof Silent && peer.claim.boot() == run.boot()) {
@@ -420,24 +430,11 @@ public final class MemberTable {
         return false;
     }
 
-    /** Ends the routes of the peer with this claim, because another node answers at its address. */
-    void replaced(Advertisement claim, long now) {
+    /** Ends the routes of the peer with this claim's name, if that peer has routes. */
+    void endRoutes(Advertisement claim, Cause cause, long now) {
         PeerRecord peer = routed(claim.name());
         if (peer != null) {
-            endRoutes(peer, Cause.REPLACED, now);
-        }
-    }
-
-    /** Takes a host out by a command, in any state. A host without routes is among the {@link #departures} again. */
-    void exclude(NodeName name, Cause cause, long now) {
-        PeerRecord peer = records.get(name);
-        if (peer == null) {
-            reserved.free(name::equals);
-            departures.put(name, new Departure(cause, now));
-        } else if (peer.state.hasRoutes()) {
             endRoutes(peer, cause, now);
-        } else {
-            drop(peer, PeerState.FORMER, new Departure(cause, now));
         }
     }
 

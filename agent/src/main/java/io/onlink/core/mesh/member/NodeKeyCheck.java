@@ -110,14 +110,9 @@ public final class NodeKeyCheck {
             kept = Optional.of(new HashSet<>(names));
             keptUntil = now + AFTER_ROTATION.toNanos();
         });
-        exclusions.takeDropped().forEach((name, cause) -> {
-            if (members.peer(name) == null) {
-                members.exclude(name, cause, now);
-            }
-        });
         members.peers().stream()
                 .filter(peer -> exclusions.isRemoved(peer) || isLeftOut(peer))
-                .forEach(peer -> members.exclude(peer.name(), Departure.Cause.REMOVED, now));
+                .forEach(peer -> members.endRoutes(peer, Departure.Cause.REMOVED, now));
     }
 
     private boolean isLeftOut(Advertisement claim) {
@@ -278,7 +273,7 @@ public final class NodeKeyCheck {
                             + known.key().map(NodeKey::fingerprint).orElseThrow()
                             + ", and does not confirm this claim");
             if (replaces && !sameName) {
-                members.replaced(known, now);
+                members.endRoutes(known, Departure.Cause.REPLACED, now);
             }
             return replaces;
         }

@@ -57,7 +57,6 @@ public enum PeerState {
         TIME_IS_UP,
         MUST_NOT_RETURN,
         /** Another host has the address or a subnet of an absent peer. */
-        DISPLACED,
-        NODE_DELETED
+        DISPLACED
     }
 }

@@ -2,6 +2,7 @@ package io.onlink.feature.rotation.protocol;
 
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.Suggestions;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.Removal;
@@ -211,10 +212,16 @@ public final class Coordinator {
         return parts.orders.sign(Order.newBuilder().setStep(Order.Step.REMOVE).setRemovals(OrderCodec.lines(removals)));
     }
 
-    /** Tells hosts that have joined or returned which hosts were removed or forgotten. */
-    public void spread(List<NodeName> gained, int meshSize) {
-        List<Host> arrived = reachable(
-                gained.stream().flatMap(name -> parts.hosts.find(name).stream()).toList());
+    /**
+     * Tells hosts that have joined or returned which hosts were removed or forgotten. Call it after each pass.
+     *
+     * @param alive all claims that gossip hears
+     */
+    public void spread(List<Advertisement> alive, int meshSize) {
+        parts.hosts.hear(alive);
+        List<Host> arrived = reachable(parts.hosts.register.takeArrived().stream()
+                .flatMap(name -> parts.hosts.find(name).stream())
+                .toList());
         spreadRemovals(arrived, meshSize);
         List<Forgetting> runs = parts.hosts.forgettings.all();
         if (!runs.isEmpty()) {

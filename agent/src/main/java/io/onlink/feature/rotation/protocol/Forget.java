@@ -3,6 +3,7 @@ package io.onlink.feature.rotation.protocol;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
@@ -45,6 +46,7 @@ final class Forget {
         receipts.forEach((witness, receipt) ->
                 OrderCodec.names(receipt.getOthers()).forEach(name -> gone.put(name, witness + " remembers it")));
         parts.hosts()
+                .register
                 .gone()
                 .forEach(node -> gone.put(
                         node.name(),
@@ -59,7 +61,7 @@ final class Forget {
         out.say("These hosts are gone:\n" + Planning.list(gone));
         out.propose(new Forgetting(
                 parts.hosts().forgettings.nextNumber(),
-                gone.keySet().stream().limit(Hosts.MAX_HOSTS).toList(),
+                gone.keySet().stream().limit(HostRegister.MAX_HOSTS).toList(),
                 KnownNode.NONE));
     }
 

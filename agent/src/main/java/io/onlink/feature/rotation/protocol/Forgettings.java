@@ -1,5 +1,6 @@
 package io.onlink.feature.rotation.protocol;
 
+import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.member.Forgetting;
 import java.util.Comparator;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.onlink.base.key.Purpose;
 import io.onlink.base.key.Sha256;
 import io.onlink.core.gossip.transport.Requests;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.proto.v1.Signed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +76,7 @@ final class OrderCodec {
 
     static List<NodeName> names(String lines) {
         return lines.lines()
-                .limit(2L * Hosts.MAX_HOSTS)
+                .limit(2L * HostRegister.MAX_HOSTS)
                 .flatMap(line -> name(line).stream())
                 .toList();
     }

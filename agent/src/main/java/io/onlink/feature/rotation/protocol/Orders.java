@@ -7,6 +7,7 @@ import io.onlink.base.message.Attempt;
 import io.onlink.base.message.Round;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import io.onlink.proto.v1.Order;
@@ -140,7 +141,7 @@ public final class Orders {
             open.remove(sender.name());
             round.answered(sender);
             List<NodeName> news = OrderCodec.names(receipt.getOthers()).stream()
-                    .filter(name -> others.size() < 2 * Hosts.MAX_HOSTS && others.add(name))
+                    .filter(name -> others.size() < 2 * HostRegister.MAX_HOSTS && others.add(name))
                     .toList();
             receipts.put(
                     sender.name(),

@@ -8,9 +8,9 @@ import io.onlink.base.crypto.TokenBucket;
 import io.onlink.base.error.IoErrors;
 import io.onlink.base.key.Purpose;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.StoredKeys;
 import io.onlink.proto.v1.Order;
@@ -175,8 +175,7 @@ public final class Recipient {
             hosts.exclusions.add(removal, link.now());
             NodeName name = removal.node().name();
             if (hosts.find(name).map(host -> removal.covers(host.node())).orElse(true)) {
-                hosts.drop(List.of(name));
-                hosts.exclusions.drop(List.of(name), Departure.Cause.REMOVED);
+                hosts.register.remove(List.of(name));
             }
             listener.removed(removal, sender.name());
         }
@@ -197,7 +196,7 @@ public final class Recipient {
             throw new Refusal("it cannot read the order", false);
         }
         for (Forgetting run : runs) {
-            if (run.names().size() > Hosts.MAX_HOSTS) {
+            if (run.names().size() > HostRegister.MAX_HOSTS) {
                 throw new Refusal("it cannot read the order", false);
             } else if (hosts.forgettings.contains(run)) {
                 continue;
@@ -205,7 +204,7 @@ public final class Recipient {
             if (!self.isApproved(run.statement(), run.approval())) {
                 throw new Refusal("it needs the signature of its authority", false);
             } else if (hosts.forgettings.add(run)) {
-                hosts.forget(run.names());
+                hosts.register.forget(run.names());
             }
         }
     }
@@ -284,10 +283,9 @@ public final class Recipient {
         List<NodeName> left = OrderCodec.names(order.getLeftBehind());
         Set<NodeName> kept = new HashSet<>(vouched == null ? names() : vouched);
         left.forEach(kept::remove);
-        hosts.drop(left);
-        hosts.keyRetired();
-        hosts.exclusions.drop(left, Departure.Cause.REMOVED);
         hosts.exclusions.keepOnly(kept);
+        hosts.register.remove(left);
+        hosts.register.keyRetired();
         listener.keysChanged("retired all mesh keys but " + key, sender.name());
     }
 

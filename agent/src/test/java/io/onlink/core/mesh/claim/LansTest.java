@@ -15,10 +15,10 @@ import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.mesh.grant.Grants;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.mesh.member.Reachability;
-import io.onlink.core.mesh.member.ReservedSubnets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ class LansTest {
         MemberTable members = new MemberTable(
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
-                ReservedSubnets.of(List.of()),
+                HostRegister.inMemory(),
                 name -> false);
         Advertisement standby = offers(B, "192.168.75.0/24");
         members.gossip(
@@ -85,7 +85,7 @@ class LansTest {
         MemberTable members = new MemberTable(
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
-                ReservedSubnets.of(List.of()),
+                HostRegister.inMemory(),
                 name -> false);
         Advertisement standby = offers(B, "192.168.75.0/24");
         Advertisement gateway = offers(C, "192.168.75.0/24");

@@ -10,9 +10,9 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.MemberTable;
-import io.onlink.core.mesh.member.ReservedSubnets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +60,7 @@ class SubnetAcksTest {
         MemberTable members = new MemberTable(
                 new MemberTable.Policy(Duration.ofMinutes(1), false, true, any -> true),
                 KeyProofs.none(),
-                ReservedSubnets.of(List.of()),
+                HostRegister.inMemory(),
                 name -> false);
         assertThat(due(X)).containsExactly(X);
         members.gossip(new MembershipSnapshot(List.of(X), Set.of(), List.of(), true), 0);

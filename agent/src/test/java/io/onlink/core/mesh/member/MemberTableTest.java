@@ -38,7 +38,7 @@ class MemberTableTest {
         return new MemberTable(
                 new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true),
                 KeyProofs.none(),
-                ReservedSubnets.of(List.of()),
+                HostRegister.inMemory(),
                 name -> false);
     }
 
@@ -89,7 +89,7 @@ class MemberTableTest {
         peers = new MemberTable(
                 new MemberTable.Policy(HOLD, false, true, claim -> true),
                 KeyProofs.none(),
-                ReservedSubnets.of(List.of()),
+                HostRegister.inMemory(),
                 B.name()::equals);
         gossip(0, B, C, D);
         gossip(10, C, D);
@@ -118,7 +118,7 @@ class MemberTableTest {
         peers = new MemberTable(
                 new MemberTable.Policy(HOLD, false, true, claim -> true),
                 KeyProofs.none(),
-                ReservedSubnets.of(List.of()),
+                HostRegister.inMemory(),
                 B.name()::equals);
         gossip(0, B.attached(lan), C, D);
         gossip(10, C, D);

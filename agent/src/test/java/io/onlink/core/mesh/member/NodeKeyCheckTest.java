@@ -34,7 +34,7 @@ class NodeKeyCheckTest {
     private final MemberTable members = new MemberTable(
             new MemberTable.Policy(Duration.ofMinutes(5), false, true, claim -> true),
             KeyProofs.none(),
-            ReservedSubnets.of(List.of()),
+            HostRegister.inMemory(),
             name -> false);
     private final Exclusions exclusions = Exclusions.none();
     private final List<Advertisement> asked = new ArrayList<>();
@@ -196,7 +196,6 @@ class NodeKeyCheckTest {
         hear(b, m);
 
         exclusions.add(new Removal(KnownNode.of(m, 0), KnownNode.NONE), now);
-        exclusions.forget(List.of(b.name()));
 
         assertThat(check.dueAt(now)).hasValue(now);
         assertThat(hear(m)).isEmpty();

@@ -91,7 +91,7 @@ class CoordinatorTest {
 
     @Test
     void fullDiskStopsItBeforeAnyKeyChanges() {
-        host('c').diskFull = true;
+        host('c').disk.full = true;
         assertThat(rotate(false)).contains("\n  c: it cannot store the key: No space left on device\n");
         assertThat(mesh.hosts).allMatch(host -> host.keyring().keys().equals(mesh.firstKey.keys()));
     }

@@ -17,13 +17,15 @@ import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.mesh.member.Exclusions;
-import io.onlink.core.mesh.member.Forgetting;
-import io.onlink.core.mesh.member.FormerHost;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.MemoryFiles;
+import io.onlink.core.mesh.member.Registers;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.StoredKeys;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +45,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     Advertisement claim;
     Keyring file;
     boolean acceptsKeys = true;
-    boolean diskFull;
+    final MemoryFiles disk = new MemoryFiles();
     Set<Feature> features = Set.of(Feature.FORGETS);
     boolean running;
 
@@ -56,10 +58,6 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     private final ModelMesh mesh;
     private final int number;
     private StoredKeys stored = StoredKeys.NONE;
-    private List<KnownNode> nodes = List.of();
-    private List<Removal> removals = List.of();
-    private List<FormerHost> former = List.of();
-    private List<Forgetting> forgotten = List.of();
     private List<Object> source = List.of();
     private Keyring counting;
     private Coordinator.Parts parts;
@@ -92,14 +90,13 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         RotationIo link = link(boot);
         Self self =
                 new Self(new Host(KnownNode.of(claim, 0), Host.State.ALIVE, boot), keys, acceptsKeys, mesh.authority);
-        Exclusions exclusions = new Exclusions(removals, all -> removals = diskFull ? removals : all);
-        Hosts hosts = new Hosts(
-                name,
-                new Stored<>(nodes, all -> nodes = diskFull ? nodes : all),
-                new Stored<>(former, all -> former = diskFull ? former : all),
-                new Forgettings(new Stored<>(forgotten, all -> forgotten = diskFull ? forgotten : all)),
-                exclusions,
-                (before, now) -> {});
+        Exclusions exclusions = disk.exclusions();
+        HostRegister register = new HostRegister(
+                disk.hosts(),
+                exclusions::isRemoved,
+                () -> Instant.ofEpochSecond(seconds()),
+                new HostRegister.Listener() {});
+        Hosts hosts = new Hosts(name, register, new Forgettings(disk.forgotten()), exclusions);
         Recipient own = new Recipient(self, this, hosts, link, this);
         parts = new Coordinator.Parts(
                 self, this, hosts, own, new Orders(self, hosts, own, link, mesh.random), this::seconds);
@@ -155,7 +152,12 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                     .heard(heard.stream()
                             .filter(parts.hosts().exclusions::isRemoved)
                             .toList());
-            coordinator.spread(parts.hosts().update(heard, Set.of(), heard, seconds()), heard.size());
+            Registers.hear(
+                    register(),
+                    heard.stream()
+                            .filter(peer -> !parts.hosts().exclusions.isRemoved(peer))
+                            .toList());
+            coordinator.spread(heard, heard.size());
         }
     }
 
@@ -195,6 +197,10 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         Transcript listed = job(Coordinator::listGone);
         mesh.run(Duration.ofSeconds(5));
         statement(listed).ifPresent(text -> job((host, out) -> host.forget(listed, approve.apply(text), out)));
+    }
+
+    HostRegister register() {
+        return parts.hosts().register;
     }
 
     Hosts hosts() {
@@ -251,7 +257,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
 
     @Override
     public void store(StoredKeys next) throws IOException {
-        if (diskFull) {
+        if (disk.full) {
             throw new IOException("No space left on device");
         }
         stored = next;

@@ -14,12 +14,13 @@ import io.onlink.core.gossip.transport.Topic;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.claim.ClaimPolicies;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.mesh.member.NodeKeyCheck;
+import io.onlink.core.mesh.member.Registers;
 import io.onlink.core.mesh.member.Removal;
-import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.state.StoredKeys;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Order.Step;
@@ -92,7 +93,7 @@ public class RecipientTest {
 
     private void restart() {
         b.start();
-        b.hosts().update(List.of(a.claim, c.claim), Set.of(), List.of(), 1);
+        Registers.hear(b.register(), List.of(a.claim, c.claim));
     }
 
     @Test
@@ -224,7 +225,7 @@ public class RecipientTest {
     void hostsWithoutTheNewKeyLoseTheirRoutes() {
         obeys(Step.PROMISE, Step.INSTALL, Step.USE);
         ModelHost late = mesh.join(b.keyring());
-        b.hosts().update(List.of(a.claim, c.claim, late.claim), Set.of(), List.of(), 1);
+        Registers.hear(b.register(), List.of(a.claim, c.claim, late.claim));
 
         assertThat(refusal(order(Step.RETIRE).setLeftBehind("c"))).isEmpty();
 
@@ -232,7 +233,7 @@ public class RecipientTest {
                 new MemberTable(
                         new MemberTable.Policy(Duration.ZERO, false, true, claim -> true),
                         KeyProofs.none(),
-                        ReservedSubnets.of(List.of()),
+                        HostRegister.inMemory(),
                         name -> false),
                 ClaimPolicies.of(List.of(), 8, Optional.empty()),
                 b.hosts().exclusions,

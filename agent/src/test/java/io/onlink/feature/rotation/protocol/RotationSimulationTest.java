@@ -110,8 +110,8 @@ class RotationSimulationTest {
                 mesh.after(time, () -> mesh.hosts.forEach(one -> one.side = 0));
             }
             default -> {
-                host.diskFull = true;
-                mesh.after(time, () -> host.diskFull = false);
+                host.disk.full = true;
+                mesh.after(time, () -> host.disk.full = false);
             }
         }
     }

@@ -90,7 +90,7 @@ class RotationTest {
     @CsvSource({"ROTATE, 0", "FORCE, 1"})
     void onlyForceLeavesAFailingHostBehind(Coordinator.Then then, int changed) {
         Transcript plan = remove('c', then);
-        host('b').diskFull = true;
+        host('b').disk.full = true;
 
         assertThat(rotate(plan)).containsOnlyOnce("b: it cannot store the key");
         assertThat(withANewKey()).hasSize(changed);
@@ -99,7 +99,7 @@ class RotationTest {
     @Test
     void forceNeverLeavesThisHostBehind() {
         Transcript plan = plan(true);
-        host('a').diskFull = true;
+        host('a').disk.full = true;
 
         assertThat(rotate(plan)).contains("the rotation stops at this host");
         assertThat(host('b').stored()).isEqualTo(StoredKeys.NONE);

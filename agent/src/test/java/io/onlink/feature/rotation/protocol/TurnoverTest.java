@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.key.Purpose;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.grant.Grants;
+import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.Registers;
 import io.onlink.proto.v1.Order;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,7 +51,7 @@ class TurnoverTest {
     }
 
     private List<String> gone(char observer) {
-        return host(observer).hosts().gone().stream()
+        return host(observer).register().gone().stream()
                 .map(node -> node.name().text())
                 .toList();
     }
@@ -86,7 +87,7 @@ class TurnoverTest {
     @Test
     void hostThatHasLeftCanBeRemoved() {
         stop('d');
-        mesh.hosts.forEach(host -> host.hosts().drop(List.of(host('d').name)));
+        mesh.hosts.forEach(host -> Registers.lose(host.register(), host('d').claim, Departure.Cause.LEFT));
         assertThat(run('a', host -> host.remove(host('d'), Coordinator.Then.ROTATE)))
                 .contains("on 3 hosts.");
     }
@@ -190,12 +191,10 @@ class TurnoverTest {
 
     @Test
     void silentHostIsForgottenWithItsRoutes() {
-        Hosts hosts = host('b').hosts();
-        hosts.update(
+        Registers.pass(
+                host('b').register(),
                 List.of(host('a').claim, host('c').claim, host('d').claim),
-                Set.of(host('a').name, host('d').name),
-                List.of(),
-                9);
+                Set.of(host('a').name, host('d').name));
         order("1 a,d -");
         stop('d');
         stop('a');
@@ -218,20 +217,25 @@ class TurnoverTest {
     @Test
     void renamedHostLeavesNoDeadName() {
         stop('d');
-        host('a').hosts().update(Claims.of("new 172.16.0.4 10.42.3.0/24"), Set.of(), List.of(), 9);
+        Registers.hear(host('a').register(), Claims.of("new 172.16.0.4 10.42.3.0/24"));
         assertThat(gone('a')).containsExactly("b", "c");
     }
 
     @Test
-    void recordsAreBounded() {
+    void hostWithARefusedClaimIsNoRecipient() {
         Hosts hosts = host('a').hosts();
-        for (int i = 1; i <= Hosts.MAX_FORMER + 1; i++) {
-            hosts.update(Claims.of("s" + i + " 172.16.1.1 10.42.9.0/24"), Set.of(), List.of(), i);
-            hosts.lose(List.of(new NodeName("s" + i)));
+        hosts.hear(Claims.of("refused 172.16.1.1 10.42.9.0/24"));
+
+        assertThat(hosts.all()).map(Host::name).hasToString("[b, c, d]");
+        assertThat(hosts.refused()).map(Host::name).hasToString("[refused]");
+    }
+
+    @Test
+    void onlyTheLatestOrdersToForgetAreKept() {
+        Hosts hosts = host('a').hosts();
+        for (int i = 1; i <= Forgettings.MAX_RUNS + 1; i++) {
             hosts.forgettings.add(Forgetting.parse(i + " s -"));
         }
-        assertThat(hosts.lostWithKey()).hasSize(Hosts.MAX_FORMER);
-        assertThat(hosts.findFormer(new NodeName("s1"))).isEmpty();
         assertThat(hosts.forgettings.all()).hasSize(Forgettings.MAX_RUNS);
         assertThat(hosts.forgettings.add(Forgetting.parse("1 s -"))).isFalse();
     }

@@ -1,4 +1,4 @@
-package io.onlink.core.mesh.member;
+package io.onlink.core.mesh.claim;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds the peer that has a subnet, or a part of it. */
-final class OwnedSubnets {
+/** This index finds the peer that has a subnet, or a part of it. */
+public final class OwnedSubnets {
     private final NavigableMap<Prefix, NodeName> owners = new TreeMap<>();
 
-    OwnedSubnets(List<Peer> peers) {
+    public OwnedSubnets(List<Peer> peers) {
         peers.forEach(peer -> peer.subnets().forEach(subnet -> owners.put(subnet, peer.name())));
     }
 
     /** Owned subnets never overlap each other, so only the neighbours in order can overlap another one. */
-    Optional<NodeName> ownerOf(Prefix subnet) {
+    public Optional<NodeName> ownerOf(Prefix subnet) {
         return Stream.of(owners.floorEntry(subnet), owners.higherEntry(subnet))
                 .filter(owned -> owned != null && owned.getKey().overlaps(subnet))
                 .map(Map.Entry::getValue)

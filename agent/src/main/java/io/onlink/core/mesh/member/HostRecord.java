@@ -1,0 +1,55 @@
+package io.onlink.core.mesh.member;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link HostRegister} has one such record for each name. Only the register and its files use the records. */
+final class HostRecord {
+    /** The host had this name, node IP and node key in its last claim. */
+    KnownNode node;
+
+    /** The mesh waits for this host whenever the host has no routes. */
+    boolean expected;
+
+    /** The host is an alive or silent peer. */
+    boolean routed;
+
+    /** Gossip hears the host's agent. */
+    boolean heard;
+
+    /** This is the host's last claim. It is null if this agent has seen no claim of the host since its own start. */
+    @Nullable
+    Advertisement claim;
+
+    /** The host gets these subnets again when it chooses a subnet, unless another host has taken them. */
+    List<Prefix> lastSubnets = List.of();
+
+    /** New hosts avoid these subnets, because the host is expected back and has no routes to them now. */
+    List<Prefix> reserved = List.of();
+
+    /** Monitoring lists the host as dead by this entry. It is null if the host has not died lately. */
+    @Nullable
+    DeadHost death;
+
+    /** Another agent has said that the host has left, but has shown no proof. */
+    boolean saidToHaveLeft;
+
+    /** A host that is not expected was lost with the present mesh key at this time, as in {@link FormerHost}. */
+    long lostAt;
+
+    HostRecord(KnownNode node) {
+        this.node = node;
+    }
+
+    /** Returns whether the host has no routes, and the mesh waits for it. */
+    boolean isGone() {
+        return expected && !routed;
+    }
+
+    /** Returns whether the host has no routes, and the mesh does not wait for it. */
+    boolean isFormer() {
+        return !expected && !routed;
+    }
+}

@@ -1,0 +1,72 @@
+package io.onlink.core.mesh.member;
+
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Stored;
+import io.onlink.core.mesh.member.ReservedSubnets.Reserved;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The {@link HostRegister} keeps its records in these four state files. Each parameter has the name of its file. */
+public record RegisterFiles(
+        Stored<KnownNode> nodes, Stored<FormerHost> former, Stored<Reserved> reserved, Stored<DeadHost> dead) {
+    /** A register with these files starts empty, and stores nothing. */
+    public static final RegisterFiles NONE =
+            new RegisterFiles(Stored.nowhere(), Stored.nowhere(), Stored.nowhere(), Stored.nowhere());
+
+    /**
+     * Joins the lines of the files to records. The files are written one by one, so they can disagree after a crash.
+     * The file {@code nodes} then says which hosts are expected, unless a host was removed.
+     */
+    Map<NodeName, HostRecord> read(Predicate<KnownNode> removed) {
+        Map<NodeName, HostRecord> records = new LinkedHashMap<>();
+        for (FormerHost line : former.last()) {
+            HostRecord host = new HostRecord(line.node());
+            host.lostAt = line.lostAt();
+            records.put(line.node().name(), host);
+        }
+        for (KnownNode line : nodes.last()) {
+            HostRecord host = new HostRecord(line);
+            host.expected = !removed.test(line);
+            records.put(line.name(), host);
+        }
+        for (Reserved line : reserved.last()) {
+            HostRecord host = records.get(line.owner());
+            if (host != null && host.expected) {
+                host.reserved = Stream.concat(host.reserved.stream(), Stream.of(line.subnet()))
+                        .toList();
+                // The order of the records gives the age of the reservations.
+                records.remove(line.owner());
+                records.put(line.owner(), host);
+            }
+        }
+        for (DeadHost line : dead.last()) {
+            HostRecord host = records.get(line.name());
+            if (host != null && host.expected) {
+                host.death = line;
+            }
+        }
+        return records;
+    }
+
+    /** Stores the records soon. A file whose lines are unchanged is not written. */
+    void write(Collection<HostRecord> records, List<Reserved> reservations, List<DeadHost> deaths) {
+        List<KnownNode> expected = new ArrayList<>();
+        List<FormerHost> others = new ArrayList<>();
+        for (HostRecord host : records) {
+            if (host.expected) {
+                expected.add(host.node);
+            } else {
+                others.add(new FormerHost(host.node, host.lostAt));
+            }
+        }
+        nodes.keep().accept(expected);
+        former.keep().accept(others);
+        reserved.keep().accept(reservations);
+        dead.keep().accept(deaths);
+    }
+}

@@ -1,0 +1,47 @@
+package io.onlink.core.mesh.member;
+
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/** These methods change a register as the loop does, for tests that have no loop. */
+public final class Registers {
+    private Registers() {}
+
+    /** Opens the register in a state directory. */
+    public static HostRegister in(Path state, InstantSource clock) {
+        return new HostRegister(
+                ListFile.hosts(StateDirectory.of(state)), node -> false, clock, new HostRegister.Listener() {});
+    }
+
+    /** Makes these hosts the only peers, and lets gossip hear all of them. */
+    public static void hear(HostRegister register, Collection<Advertisement> peers) {
+        pass(register, peers, Set.of());
+    }
+
+    /** Makes these hosts the only peers. All other peers die. */
+    public static void pass(HostRegister register, Collection<Advertisement> peers, Set<NodeName> silent) {
+        List<NodeName> names = peers.stream().map(Advertisement::name).toList();
+        for (HostRegister.Entry host : register.members()) {
+            if (host.claim() != null && !names.contains(host.node().name())) {
+                lose(register, host.claim(), Departure.Cause.NO_ANSWER);
+            }
+        }
+        peers.forEach(peer -> register.routed(peer, !silent.contains(peer.name())));
+        var unused = register.takeEnded();
+        register.storeChanges();
+    }
+
+    /** Ends the routes of a peer. */
+    public static void lose(HostRegister register, Advertisement peer, Departure.Cause cause) {
+        register.lost(peer.name(), cause);
+        register.reserve(peer.name(), peer.subnets());
+        register.storeChanges();
+    }
+}
