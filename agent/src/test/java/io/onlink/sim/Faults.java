@@ -22,6 +22,10 @@ final class Faults {
     }
 
     void start() {
+        if (world.plan().playsLives()) {
+            new Lives(world).start();
+            return;
+        }
         if (world.plan().isCalm()) {
             if (!world.plan().nat()) {
                 new BrokenPairs(world).cutSpokes();

@@ -74,6 +74,9 @@ import java.util.TreeMap;
  *       The outage must be shorter than nine minutes, and the observer's agent must not restart.
  *   <li>I20: a host that returns has its subnet. No other host chooses that subnet meanwhile, if it is connected with a host that
  *       has routed the subnet and has kept its state. This does not hold after false messages, or for a subnet that two hosts have had.
+ *   <li>I21: 20 s after the network is whole again, all agents agree on which hosts the mesh expects back. They expect
+ *       each lasting host that runs or has died. They do not expect a host that has left, was forgotten or removed, or
+ *       whose address a lasting host has. An agent is exempt for the events during which its own host was dead.
  * </ul>
  */
 final class Invariants {

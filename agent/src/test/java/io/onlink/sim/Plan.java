@@ -19,6 +19,9 @@ import java.util.TreeSet;
  */
 record Plan(
         long seed, int hosts, int seedHosts, long faultPeriod, long length, boolean auto, boolean broken, boolean nat) {
+    /** A run with this period has the episodes of {@link Lives} in place of random faults. */
+    private static final long EPISODES = -1;
+
     /** Time after the last fault: a hold, a detection, a resync, and a time without any write. */
     static final long SETTLING_TIME = 150 * VirtualTime.SECOND;
 
@@ -95,12 +98,25 @@ record Plan(
         return new Plan(seed, 12, 2, 0, 75 * VirtualTime.SECOND, seed % 2 == 1, true, true);
     }
 
+    /** Returns a run in which the three to six hosts join, leave, die, return and are replaced. */
+    static Plan lives(long seed) {
+        long length = Lives.FIRST + Lives.EPISODES * Lives.EPISODE + SETTLING_TIME;
+        return new Plan(seed, 3 + (int) (seed / 4 % 4), 1, EPISODES, length, false, false, false);
+    }
+
+    boolean playsLives() {
+        return faultPeriod == EPISODES;
+    }
+
     boolean isCalm() {
         return faultPeriod == 0;
     }
 
     /** The word that selects such runs in {@link Simulation}. */
     String mode() {
+        if (playsLives()) {
+            return "lives";
+        }
         if (nat) {
             return isCalm() ? "homes" : "nat";
         }
@@ -109,12 +125,15 @@ record Plan(
 
     /** Whether the hosts have other carriers than the tunnel: in four runs of ten, unless the mesh is large. */
     boolean hasCarriers() {
+        if (playsLives()) {
+            return false;
+        }
         return broken || (hosts <= MAX_HOSTS_WITH_CARRIERS && (seed % 10 == 3 || seed % 10 == 6 || encrypts()));
     }
 
     /** Whether hosts encrypt: in two of these four runs, if the mesh is small. Each pair needs several key exchanges. */
     boolean encrypts() {
-        return hosts <= MAX_HOSTS_WITH_ENCRYPTION && (seed % 10 == 5 || seed % 10 == 8);
+        return !playsLives() && hosts <= MAX_HOSTS_WITH_ENCRYPTION && (seed % 10 == 5 || seed % 10 == 8);
     }
 
     /** Prefix length of the subnets that hosts choose. The overlay, a /15, has at most four for each host. */

@@ -89,6 +89,9 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     /** Null while the agent looks for a subnet. */
     private final @Nullable SimPaths paths;
 
+    /** Only a run that plays whole lives has orders. */
+    private final @Nullable SimOrders orders;
+
     private @Nullable Receiver receiver;
     private final List<Runnable> received = new ArrayList<>();
     private final List<Runnable> overdue = new ArrayList<>();
@@ -157,6 +160,9 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         this.agent = new BareAgent(node, register, exclusions, this::now);
         this.membership = node.gossip(this, rejoinStore(), this);
         this.paths = searching ? null : new SimPaths(world, host, this, node.self(), membership, relay);
+        this.orders = world.plan().playsLives()
+                ? new SimOrders(world, host, this, node.self(), membership, exclusions)
+                : null;
     }
 
     /** Creates the tunnel and joins the mesh. Returns false if the tunnel cannot be created. */
@@ -208,6 +214,9 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
             encryption.afterPass(report);
         }
         paths.afterPass(report);
+        if (orders != null) {
+            orders.afterPass(report);
+        }
         if (world.plan().isCalm() && !report.repairs().isEmpty()) {
             world.invariants().violated("I18: " + host + " takes its own change for drift: " + report.repairs());
         }
@@ -221,6 +230,14 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     @Nullable
     SimPaths paths() {
         return paths;
+    }
+
+    SimOrders orders() {
+        return Objects.requireNonNull(orders);
+    }
+
+    HostRegister register() {
+        return register;
     }
 
     /** Called when the result of a probe or the encryption of a pair has changed. */
@@ -452,6 +469,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         if (type == FrameType.SUBNET_ACK) {
             schedulePass(0);
             return agent.subnetAck(from.boot(), payload);
+        }
+        if (type == FrameType.ORDER || type == FrameType.RECEIPT) {
+            orders().receive(from.boot(), type, payload);
+            return true;
         }
         return paths == null || paths.receive(from.boot(), type, payload);
     }

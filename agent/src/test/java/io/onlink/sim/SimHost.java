@@ -9,6 +9,7 @@ import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Message;
 import io.onlink.core.loop.BareAgent;
 import io.onlink.core.loop.NodeSettings;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.ClaimPolicies;
 import io.onlink.core.mesh.claim.ClaimPolicy;
@@ -19,8 +20,10 @@ import io.onlink.core.state.NodeStateFile;
 import io.onlink.feature.encryption.ipsec.FakeEspKernel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,8 @@ final class SimHost {
     private static final int UNDERLAY = 0xac100000; // 172.16.0.0/16
 
     final int number;
-    final NodeName name;
+    NodeName name;
+    boolean shortLived;
 
     /** The node IP. It may change during the run. */
     Ipv4 ip;
@@ -100,10 +104,10 @@ final class SimHost {
 
     private final World world;
     private final boolean nexthopObjects;
-    private final Path disk;
+    private Path disk;
 
     private final AgentVersion version;
-    final NodeKeyPair nodeKey;
+    NodeKeyPair nodeKey;
 
     SimHost(World world, int number, boolean nexthopObjects, Path disk) {
         this.world = world;
@@ -113,7 +117,9 @@ final class SimHost {
         this.nodeKey = NodeKeyPair.generate(new SplittableRandom(number));
         AgentVersion any = AgentVersion.any(world.random());
         boolean auto = world.plan().auto();
-        this.version = (auto || world.plan().broken()) && any == AgentVersion.OLDER ? AgentVersion.CURRENT : any;
+        this.version = (auto || world.plan().broken() || world.plan().playsLives()) && any == AgentVersion.OLDER
+                ? AgentVersion.CURRENT
+                : any;
         this.name = new NodeName(auto && world.plan().seed() % 2 == 0 ? sameHash(number) : "n" + number);
         this.ip = ip(number);
         Prefix first = Prefix.parse("10.42." + number + ".0/24");
@@ -195,6 +201,16 @@ final class SimHost {
         world.invariants().rebooted(this);
         linkUp = true;
         world.network().hostChanged(this);
+    }
+
+    /** Replaces the machine by a new one, which is off, and has the same address and subnets. */
+    void reinstall(NodeName newName, boolean isShortLived, int installation) {
+        powerOff();
+        name = newName;
+        shortLived = isShortLived;
+        nodeKey = NodeKeyPair.generate(new SplittableRandom(-installation));
+        disk = disk.resolveSibling("installation" + installation);
+        files = new MemoryFiles();
     }
 
     void powerOn() {
@@ -331,6 +347,17 @@ final class SimHost {
         return version;
     }
 
+    private Set<Feature> features() {
+        Set<Feature> features = new HashSet<>(setup.features(world.routers().home(this) != 0));
+        if (world.plan().playsLives()) {
+            features.add(Feature.FORGETS);
+        }
+        if (shortLived) {
+            features.add(Feature.EPHEMERAL);
+        }
+        return features;
+    }
+
     NodeSettings settings() {
         TunnelSettings links = new TunnelSettings("tunl0", List.of(subnet()), ip, 0, "", true);
         List<Seed> seeds = world.plan().seedAddresses().stream()
@@ -355,7 +382,7 @@ final class SimHost {
                 VIEW_MAX_AGE,
                 true,
                 "sim",
-                setup.features(world.routers().home(this) != 0),
+                features(),
                 0,
                 0,
                 world.routers().site(this),

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs simulations: {@code Simulation [SEEDS [FROM [HOSTS [auto|broken|hub|nat|homes]]]]}.
+ * Runs simulations: {@code Simulation [SEEDS [FROM [HOSTS [auto|broken|hub|nat|homes|lives]]]]}.
  *
  * <p>SEEDS is the number of seeds, FROM the first one, and HOSTS the maximum number of hosts, 50 by default. HOSTS 0
  * selects the short runs of the unit tests. With {@code auto}, the hosts choose their subnets; with {@code broken}, some pairs never reach each other. A single seed prints all
@@ -40,6 +40,7 @@ public final class Simulation {
                 case "auto" -> plan(seed, hosts).withAutoSubnets();
                 case "nat" -> Plan.nat(seed, hosts);
                 case "homes" -> Plan.homes(seed);
+                case "lives" -> Plan.lives(seed);
                 case "hub" -> Plan.hub(seed);
                 case "broken" -> Plan.broken(seed, hosts);
                 default -> plan(seed, hosts);

@@ -51,6 +51,13 @@ class SimulationTest {
     }
 
     @Test
+    void allAgentsAgreeOnWhoIsExpectedBack() {
+        for (long seed = 0; seed < 12; seed++) {
+            assertInvariantsHold(Plan.lives(seed), 0);
+        }
+    }
+
+    @Test
     void newHostLeavesTheSubnetOfAHostThatIsOff() {
         long noOtherFaults = 1000 * Plan.TEN_MINUTES;
         assertInvariantsHold(new Plan(4, 4, 1, noOtherFaults, Plan.brief(0).length(), true, false, false), 0);

@@ -1,0 +1,114 @@
+package io.onlink.sim;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.HostRegister;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** This class checks I21 of {@link Invariants}. It knows from the events alone which hosts the mesh should expect. */
+final class LifeChecks {
+    private final World world;
+
+    /** These lasting hosts have died, and nothing has ended the wait for them. Each has its last address. */
+    private final Map<NodeName, Ipv4> dead = new TreeMap<>();
+
+    private final Set<NodeName> names = new TreeSet<>();
+
+    /** A host cannot know the state of these names, because it was out of the mesh for a whole episode of theirs. */
+    private final Map<SimHost, Set<NodeName>> missed = new HashMap<>();
+
+    /** Something has happened to these names in the present episode. */
+    private final Set<NodeName> changed = new HashSet<>();
+
+    LifeChecks(World world) {
+        this.world = world;
+    }
+
+    void hasDied(SimHost host) {
+        changed.add(host.name);
+        if (!host.shortLived) {
+            dead.put(host.name, host.ip);
+        }
+    }
+
+    void hasLeft(SimHost host) {
+        changed.add(host.name);
+        losesItsState(host);
+    }
+
+    void isRemoved(SimHost host) {
+        changed.add(host.name);
+        dead.remove(host.name);
+    }
+
+    /** The command asks all members for their gone hosts, so it also ends the waits that a member has missed. */
+    void allAreForgotten() {
+        changed.addAll(names);
+        dead.clear();
+        world.hosts().stream().filter(SimHost::running).forEach(missed::remove);
+    }
+
+    void losesItsState(SimHost host) {
+        missedBy(host).addAll(names);
+    }
+
+    private Set<NodeName> missedBy(SimHost host) {
+        return missed.computeIfAbsent(host, any -> new HashSet<>());
+    }
+
+    /** Compares the registers of all running agents with the events. Call it when the network is whole again. */
+    void check() {
+        List<SimHost> running = world.hosts().stream().filter(SimHost::running).toList();
+        Set<NodeName> expected = new TreeSet<>();
+        for (SimHost host : running) {
+            names.add(host.name);
+            changed.add(host.name);
+            dead.remove(host.name);
+            if (!host.shortLived) {
+                expected.add(host.name);
+                List<NodeName> replaced = dead.keySet().stream()
+                        .filter(name -> dead.get(name).equals(host.ip))
+                        .toList();
+                changed.addAll(replaced);
+                replaced.forEach(dead::remove);
+            }
+        }
+        expected.addAll(dead.keySet());
+        for (SimHost host : world.hosts()) {
+            if (host.running()) {
+                running.forEach(other -> missedBy(host).remove(other.name));
+                checkRegister(host, expected);
+            } else {
+                missedBy(host).addAll(changed);
+            }
+        }
+        changed.clear();
+    }
+
+    private void checkRegister(SimHost host, Set<NodeName> expected) {
+        HostRegister register = host.agent.register();
+        for (NodeName name : names) {
+            boolean canKnow = !name.equals(host.name) && !missedBy(host).contains(name);
+            if (canKnow && register.expects(name) != expected.contains(name)) {
+                violated(host + (register.expects(name) ? " expects " : " does not expect ") + name
+                        + ", but the mesh should expect " + expected);
+            }
+        }
+        register.reserved().oldestFirst().stream()
+                .filter(one -> !register.expects(one.owner()))
+                .forEach(one -> violated(host + " keeps the reservation " + one));
+        register.dead().stream()
+                .filter(one -> !register.expects(one.name()))
+                .forEach(one -> violated(host + " lists " + one.name() + " as dead"));
+    }
+
+    private void violated(String what) {
+        world.invariants().violated("I21: " + what);
+    }
+}

@@ -1,0 +1,151 @@
+package io.onlink.sim;
+
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.message.Attempt;
+import io.onlink.core.gossip.GossipDriver;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.state.StoredKeys;
+import io.onlink.feature.rotation.protocol.Coordinator;
+import io.onlink.feature.rotation.protocol.Forgettings;
+import io.onlink.feature.rotation.protocol.Host;
+import io.onlink.feature.rotation.protocol.Hosts;
+import io.onlink.feature.rotation.protocol.KeyStore;
+import io.onlink.feature.rotation.protocol.Orders;
+import io.onlink.feature.rotation.protocol.Recipient;
+import io.onlink.feature.rotation.protocol.RotationIo;
+import io.onlink.feature.rotation.protocol.Self;
+import io.onlink.feature.rotation.protocol.Transcript;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** A simulated agent sends and obeys the real orders of {@code onlink forget} and {@code remove} through this class. */
+final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
+    private final World world;
+    private final SimHost host;
+    private final SimAgent agent;
+    private final GossipDriver gossip;
+    private final HostRegister register;
+    private final Coordinator.Parts parts;
+    private final Coordinator coordinator;
+    private Set<Long> seenLeaves = Set.of();
+    private boolean joined;
+
+    SimOrders(World world, SimHost host, SimAgent agent, Advertisement run, GossipDriver gossip, Exclusions bans) {
+        this.world = world;
+        this.host = host;
+        this.agent = agent;
+        this.gossip = gossip;
+        this.register = agent.register();
+        Host own = new Host(KnownNode.of(run, 0), Host.State.ALIVE, run.boot());
+        Self self = new Self(own, host.nodeKey, false, Optional.empty());
+        Hosts hosts = new Hosts(host.name, register, new Forgettings(host.files.forgotten()), bans);
+        Recipient recipient = new Recipient(self, this, hosts, this, this);
+        Orders orders = new Orders(self, hosts, recipient, this, world.random().split());
+        this.parts = new Coordinator.Parts(self, this, hosts, recipient, orders, () -> 0);
+        this.coordinator = new Coordinator(parts, world.random().split());
+    }
+
+    void afterPass(PassReport report) {
+        seenLeaves = report.news().left();
+        coordinator.spread(report.news().alive(), report.news().known().size());
+        if (!joined && report.status().viewComplete()) {
+            joined = true;
+            agent.runAfter(10 * VirtualTime.MILLI, this::askWhoHasLeft);
+        }
+    }
+
+    /** Stands in for the question that an agent asks other members once, when it has joined. */
+    private void askWhoHasLeft() {
+        Set<Long> boots = new HashSet<>();
+        for (SimHost other : world.hosts()) {
+            if (other.running() && !other.agent.paused() && world.network().answers(host, other)) {
+                boots.addAll(other.agent.orders().seenLeaves);
+            }
+        }
+        register.saidToHaveLeft(boots, true);
+        agent.pathsChanged();
+    }
+
+    void receive(long from, FrameType type, byte[] frame) {
+        if (type == FrameType.ORDER) {
+            parts.own().handle(frame).ifPresent(receipt -> send(from, FrameType.RECEIPT, receipt, Attempt.REPLY));
+        } else {
+            parts.orders().receive(frame);
+        }
+        agent.pathsChanged();
+    }
+
+    /** Runs {@code onlink forget --yes}. */
+    void forget() {
+        Transcript listed = new Transcript();
+        coordinator.listGone(listed);
+        confirm(listed);
+    }
+
+    private void confirm(Transcript listed) {
+        if (listed.from(0).ended()) {
+            world.log(() -> host + " lists " + listed.from(0).lines());
+            coordinator.forget(listed, KnownNode.NONE, new Transcript());
+            agent.pathsChanged();
+        } else {
+            after(Duration.ofMillis(100), () -> confirm(listed));
+        }
+    }
+
+    /** Runs {@code onlink remove NAME --keep-key}. */
+    void remove(NodeName name) {
+        coordinator.remove(name, KnownNode.NONE, Coordinator.Then.KEEP, new Transcript());
+        agent.pathsChanged();
+    }
+
+    @Override
+    public void removed(Removal removal, NodeName by) {
+        if (removal.node().key().equals(Optional.of(host.nodeKey.key()))) {
+            after(Duration.ZERO, host::leave);
+        }
+    }
+
+    @Override
+    public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
+        gossip.delivery().send(boot, type, payload, attempt);
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+        agent.runAfter(delay.toNanos(), task);
+    }
+
+    @Override
+    public long now() {
+        return agent.now();
+    }
+
+    @Override
+    public Keyring fileKeys() {
+        return Keyring.INSECURE;
+    }
+
+    @Override
+    public StoredKeys stored() {
+        return StoredKeys.NONE;
+    }
+
+    @Override
+    public void store(StoredKeys keys) {
+        world.invariants().violated(host + " stores a mesh key without a rotation");
+    }
+
+    @Override
+    public void keysChanged(String what, NodeName by) {
+        world.invariants().violated(host + " has " + what + " without a rotation");
+    }
+}
