@@ -6,6 +6,7 @@ import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.claim.RecentDuplicates;
 import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.mesh.member.NodeKeyCheck;
 import java.util.List;
@@ -21,6 +22,7 @@ final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
     private final MemberTable members;
+    private final HostRegister register;
     private final LocalClaim claim;
     private final Membership membership;
     private final LoopProblems problems;
@@ -41,6 +43,7 @@ final class Admission {
             LocalClaim claim,
             LoopProblems problems) {
         this.members = members;
+        this.register = context.register;
         this.claim = claim;
         this.membership = context.membership;
         this.problems = problems;
@@ -73,6 +76,7 @@ final class Admission {
             logConnected();
         }
         members.gossip(others, now);
+        register.noteLeaves(unchecked);
         return problems.unconfirmed(keyCheck.unconfirmed())
                 || batch.gossip() != null
                 || !batch.confirmed().isEmpty()

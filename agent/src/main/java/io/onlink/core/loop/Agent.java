@@ -166,8 +166,7 @@ public final class Agent {
         /** After any deleted key or removal, a kernel cannot show that its host still belongs to the mesh, and its IPsec keys are gone. */
         @Override
         public boolean mustNotReturn(Advertisement host) {
-            return admission.authentic().left().contains(host.boot())
-                    || context.exclusions.isRemoved(host)
+            return context.exclusions.isRemoved(host)
                     || context.exclusions.hasRemovedLately(context.clock.getAsLong())
                     || context.keyProofs.isPending();
         }

@@ -12,6 +12,7 @@ import io.onlink.linux.model.Change;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,12 +61,10 @@ final class ChangeLog {
                 silent(change.name(), known);
             }
         }
+        Set<NodeName> routed = departures.isEmpty() ? Set.of() : Set.copyOf(names.values());
         departures.forEach((name, departure) -> {
-            if (departure.cause() == Departure.Cause.NO_ANSWER && !names.containsValue(name)) {
-                LOG.info("{}: neither its agent nor its host answers; it had no routes here", name);
-            } else {
-                departed(name, departure);
-            }
+            String routes = routed.contains(name) ? "removing its routes" : "it had no routes here";
+            departed(name, departure, routes);
         });
     }
 
@@ -86,17 +85,17 @@ final class ChangeLog {
         }
     }
 
-    private static void departed(NodeName name, Departure departure) {
+    private static void departed(NodeName name, Departure departure, String routes) {
         switch (departure.cause()) {
-            case LEFT -> LOG.info("{} left the mesh; removing its routes", name);
-            case NO_ANSWER -> LOG.info("{}: neither its agent nor its host answers; removing its routes", name);
-            case EXPIRED -> LOG.warn("{}: not heard for too long; removing its routes", name);
-            case EXPELLED -> LOG.warn("{}: does not answer under a remaining mesh key; removing its routes", name);
-            case DELETED -> LOG.info("{}: its agent is silent, and its Node was deleted; removing its routes", name);
+            case LEFT -> LOG.info("{} left the mesh; {}", name, routes);
+            case NO_ANSWER -> LOG.info("{}: neither its agent nor its host answers; {}", name, routes);
+            case EXPIRED -> LOG.warn("{}: not heard for too long; {}", name, routes);
+            case EXPELLED -> LOG.warn("{}: does not answer under a remaining mesh key; {}", name, routes);
+            case DELETED -> LOG.info("{}: its agent is silent, and its Node was deleted; {}", name, routes);
             case REMOVED ->
                 LOG.info("{}: removed by a command, or left behind by a rotation; it has no routes any more", name);
             case FORGOTTEN -> LOG.info("{}: forgotten by a command", name);
-            case REPLACED -> LOG.info("{}: another node has its address; removing its routes", name);
+            case REPLACED -> LOG.info("{}: another node has its address; {}", name, routes);
         }
     }
 }

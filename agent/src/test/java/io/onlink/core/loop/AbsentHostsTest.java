@@ -208,6 +208,42 @@ class AbsentHostsTest {
         silence(B);
         a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(B.boot()), List.of(), true));
         assertFinal();
+        assertThat(a.register.gone()).isEmpty();
+    }
+
+    @Test
+    void lateLeaveOfAGoneHostFreesItsSubnet() throws InterruptedException {
+        silence(B);
+        a.step(601);
+        assertThat(a.files.reserved).hasToString("[b 172.16.165.2 10.42.2.0/24]");
+
+        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(B.boot()), List.of(), true));
+        a.step(0);
+        assertThat(a.files.reserved).isEmpty();
+        assertThat(a.files.nodes).map(KnownNode::name).containsExactly(C.name());
+    }
+
+    @Test
+    void leaveOfAnEarlierRunEndsNoWait() throws InterruptedException {
+        silence(B);
+        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(B.boot() + 2), List.of(), true));
+        a.step(0);
+        assertThat(a.register.expects(B.name())).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyALastingNewcomerReplacesAHost(boolean afterItsRoutes) throws InterruptedException {
+        alive(B, C);
+        if (afterItsRoutes) {
+            silence(B);
+        }
+        alive(C, Claims.ephemeral("job 172.16.165.2 10.42.8.0/24"));
+        assertThat(a.files.reserved).hasToString("[b 172.16.165.2 10.42.2.0/24]");
+
+        alive(C, Claims.one("n 172.16.165.2 10.42.9.0/24"));
+        assertThat(a.register.gone()).isEmpty();
+        assertThat(a.files.reserved).isEmpty();
     }
 
     @Test

@@ -268,6 +268,22 @@ class HostileMemberTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void onlyItsOwnLeaveEndsTheWaitForAGoneHost(boolean own, boolean expected) throws InterruptedException {
+        start(Mesh.GRANTS_WITH_KEYS);
+        hear();
+        a.events.answered(b.name(), b.boot(), Reachability.NO_ANSWER);
+        a.step(0);
+        assertThat(routes()).isEmpty();
+
+        RunKeys signer = own ? run : RunKeys.of(keyOfM, random);
+        String token = HexFormat.of().formatHex(signer.leaveToken().toArray());
+        a.events.gossip(new MembershipSnapshot(List.of(), Set.of(b.boot()), List.of(), true, Map.of(b.boot(), token)));
+        a.step(1);
+        assertThat(a.register.expects(b.name())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"NODE_KEYS, true", "NODE_KEYS, false", "GRANTS, true", "GRANTS, false"})
     void reinstalledOrDowngradedHostReturns(Mesh kind, boolean hasKey) throws InterruptedException {
         start(kind);

@@ -3,6 +3,7 @@ package io.onlink.core.mesh.member;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations.Held;
 import io.onlink.core.mesh.claim.OwnedSubnets;
@@ -165,7 +166,7 @@ public final class HostRegister {
         }
         if (cause == Cause.LEFT || cause == Cause.REMOVED || cause == Cause.DELETED) {
             release(host, 0);
-        } else if (cause == Cause.REPLACED || (!host.expected && !host.saidToHaveLeft)) {
+        } else if (!host.expected && !host.saidToHaveLeft) {
             release(host, seconds());
         } else if (cause.isDeath() && !host.saidToHaveLeft && host.claim != null) {
             host.death = DeadHost.of(host.claim, Instant.ofEpochSecond(seconds()));
@@ -175,6 +176,20 @@ public final class HostRegister {
         arrived.remove(name);
         moveToEnd(host);
         return host.expected;
+    }
+
+    /** Ends the wait for each host without routes whose leave gossip proves, such as a leave during an outage. */
+    public synchronized void noteLeaves(MembershipSnapshot gossip) {
+        if (gossip.left().isEmpty()) {
+            return;
+        }
+        for (HostRecord host : all().filter(one -> !one.routed).toList()) {
+            if (host.claim != null && gossip.provesLeave(host.claim)) {
+                end(host, Cause.LEFT, 0);
+                host.claim = null;
+                host.lastSubnets = List.of();
+            }
+        }
     }
 
     /**
@@ -288,6 +303,10 @@ public final class HostRegister {
         }
         if (self != null) {
             inUse.add(self.nodeIp());
+            // A host behind NAT may have moved to another private network that uses the same addresses.
+            if (!self.isEphemeral() && self.attachment().site().nat().isEmpty()) {
+                ofLasting.add(self.nodeIp());
+            }
         }
         for (HostRecord host : all().filter(HostRecord::isGone).toList()) {
             if (ofLasting.contains(host.node.nodeIp())) {

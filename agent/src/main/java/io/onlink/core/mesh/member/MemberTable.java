@@ -68,7 +68,7 @@ public final class MemberTable {
             return Optional.empty();
         }
 
-        /** Returns whether an absent peer has left, was removed, or may have only a deleted mesh key. */
+        /** Returns whether an absent peer was removed, or may have only a deleted mesh key. */
         default boolean mustNotReturn(Advertisement claim) {
             return false;
         }

@@ -89,6 +89,16 @@ class HostRegisterTest {
     }
 
     @Test
+    void hostThatMovesToADeadHostsAddressReplacesIt() {
+        hear(b, 10);
+        register = start();
+        register.startAs(Claims.one("a 172.16.0.2 10.42.1.0/24"));
+        Registers.hear(register, List.of());
+
+        assertThat(files.nodes).isEmpty();
+    }
+
+    @Test
     void oldestFormerHostIsDroppedAtTheLimit() {
         for (int i = 0; i <= HostRegister.MAX_FORMER; i++) {
             hear(Claims.ephemeral("s" + i + " 172.16.1.1 10.42.9.0/24"), i);
