@@ -156,7 +156,7 @@ public final class Coordinator {
         List<Host> peers = Stream.concat(Stream.of(parts.self.host()), reachable(others).stream())
                 .toList();
         Signed order = removals(List.of(new Removal(target.node(), approval)));
-        parts.orders.send(peers, host -> order, Planning.PATIENCE, receipts -> {
+        parts.orders.announce(peers, order, receipts -> {
             Optional<String> refusal = Planning.refusal(receipts, parts.self.host());
             if (refusal.isPresent()) {
                 out.fail("nothing was removed; this host refuses, because " + refusal.get());
@@ -185,11 +185,10 @@ public final class Coordinator {
             return;
         }
         Signed order = removals(List.of(removal));
-        parts.orders.send(
+        parts.orders.announce(
                 Stream.concat(Stream.of(parts.self.host()), reachable(parts.hosts.all()).stream())
                         .toList(),
-                host -> order,
-                Planning.PATIENCE,
+                order,
                 receipts -> Planning.refusal(receipts, parts.self.host())
                         .ifPresentOrElse(
                                 why -> out.fail("nothing was removed; this host refuses, because " + why), out::end));

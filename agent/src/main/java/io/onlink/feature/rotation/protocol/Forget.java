@@ -68,12 +68,9 @@ final class Forget {
     void carryOut(Forgetting run) {
         List<Host> all = members().toList();
         Signed order = order(parts, List.of(run));
-        parts.orders()
-                .send(
-                        all.stream().filter(host -> obstacle(host).isEmpty()).toList(),
-                        host -> order,
-                        Planning.PATIENCE,
-                        receipts -> report(run, all, receipts));
+        List<Host> reachable =
+                all.stream().filter(host -> obstacle(host).isEmpty()).toList();
+        parts.orders().announce(reachable, order, receipts -> report(run, all, receipts));
     }
 
     static Signed order(Coordinator.Parts parts, List<Forgetting> runs) {

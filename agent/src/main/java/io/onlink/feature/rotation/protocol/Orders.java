@@ -34,6 +34,9 @@ public final class Orders {
     /** 2,500 orders a second: the receipts have to be verified as fast. */
     private static final int PER_TICK = 50;
 
+    /** Gossip finds a member silent within this time, even in a large mesh. Its return is then noticed. */
+    private static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
+
     private final Self self;
     private final Hosts hosts;
     private final Recipient own;
@@ -77,6 +80,22 @@ public final class Orders {
             }
         }
         delivery.tick();
+    }
+
+    /**
+     * Sends an order that every member must get, and passes the prompt receipts to {@code done}. The order is then
+     * repeated for the other members, because their outage may be too short for gossip to notice.
+     */
+    void announce(List<Host> to, Signed order, Consumer<Map<NodeName, Receipt>> done) {
+        send(to, host -> order, Planning.PATIENCE, receipts -> {
+            List<Host> missed = to.stream()
+                    .filter(host -> !receipts.containsKey(host.name()))
+                    .toList();
+            if (!missed.isEmpty() && Planning.refusal(receipts, self.host()).isEmpty()) {
+                send(missed, host -> order, UNNOTICED_OUTAGE, late -> {});
+            }
+            done.accept(receipts);
+        });
     }
 
     /** Takes a frame with a receipt. It counts only with the signature of the key that the host had when the round began. */

@@ -126,6 +126,21 @@ class TurnoverTest {
         assertThat(run('a', ModelHost::forget)).isEqualTo("No host is gone.\n");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"forget", "remove"})
+    void orderReachesAMemberAfterAShortOutage(String command) {
+        stop('d');
+        // Gossip goes on hearing c, so no member sees it return.
+        mesh.drops = frame -> frame.to().equals(host('c'));
+        mesh.after(Duration.ofSeconds(20), () -> mesh.drops = frame -> false);
+
+        String printed = run(
+                'a', command.equals("forget") ? ModelHost::forget : a -> a.remove(host('d'), Coordinator.Then.KEEP));
+
+        assertThat(printed).contains("  c: it does not answer");
+        assertThat(gone('c')).isEmpty();
+    }
+
     @Test
     void secondDeathIsNotForgottenByOldOrders() {
         stop('d');
