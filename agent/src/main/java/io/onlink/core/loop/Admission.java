@@ -9,6 +9,7 @@ import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.mesh.member.NodeKeyCheck;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
@@ -99,18 +100,16 @@ final class Admission {
         return authentic;
     }
 
-    /** The runs that count. */
-    MembershipSnapshot others() {
-        return others;
-    }
-
     /** Whether gossip has learned all members, or knows that there are none. */
     boolean isComplete() {
         return others.complete();
     }
 
-    /** Why the {@link NodeKeyCheck} refuses runs. */
+    /** Returns the claims that fail the {@link NodeKeyCheck} or cannot be decoded, each with the reason. */
     List<Rejection> rejections() {
-        return keyCheck.rejections();
+        List<Rejection> all = new ArrayList<>(keyCheck.rejections());
+        others.malformed()
+                .forEach(one -> all.add(new Rejection(one.member(), Rejection.Reason.MALFORMED, one.reason())));
+        return all;
     }
 }

@@ -1,0 +1,92 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Reservations.Held;
+import io.onlink.core.mesh.claim.Lan;
+import io.onlink.core.mesh.claim.LocalClaim;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.claim.SubnetAcks;
+import io.onlink.core.mesh.claim.SubnetChoice;
+import io.onlink.core.mesh.member.MemberTable;
+import io.onlink.linux.model.Dump;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The advertiser keeps this host's own advertisement up to date, and answers the hosts that choose a subnet. */
+final class Advertiser {
+    final LocalClaim claim;
+
+    private final NodeSettings settings;
+    private final AgentContext context;
+    private final MemberTable members;
+    private final SubnetAcks subnetAcks = new SubnetAcks();
+    private final long startedAt;
+
+    Advertiser(NodeSettings settings, Advertisement self, AgentContext context, MemberTable members, long now) {
+        this.claim = new LocalClaim(self, settings.rules());
+        this.settings = settings;
+        this.context = context;
+        this.members = members;
+        this.startedAt = now;
+    }
+
+    /**
+     * Ranks this host's claim among the others, and agrees or objects to the subnets that new hosts want.
+     *
+     * @param routed the peers that have routes
+     * @param complete whether gossip has learned all members
+     */
+    void answer(List<Advertisement> claims, List<Peer> routed, boolean complete, long now) {
+        if (now - startedAt > LocalClaim.TRIAL.toNanos()) {
+            claim.keepName();
+        }
+        boolean changed = claim.reconsider(members.peers(), complete);
+        subnetAcks.conflicts(claim.local(), claims).forEach(context.membership::object);
+        if (complete && !awaitsMembers(now)) {
+            subnetAcks.due(claim.local(), claims, members::objectsTo).forEach(context.membership::acknowledge);
+        }
+        List<Held> told = claim.now().reservations().held();
+        changed |= claim.answer(members.held(routed, subnetAcks.promised(), told));
+        if (changed) {
+            context.claimStore.accept(claim.local());
+            context.membership.advertise(claim.now());
+        }
+    }
+
+    /** The only seed of an existing mesh cannot ask for the members. They need some time to find that seed. */
+    private boolean awaitsMembers(long now) {
+        return !context.newMesh
+                && context.membership.isOnlySeed()
+                && now - startedAt < SubnetChoice.SETTLE_ALONE.toNanos();
+    }
+
+    /** Advertises the LANs, the MTU and the services that this host has now. */
+    void follow(Dump dump) {
+        attach(settings.attachment(dump).offering(context.instances.get()));
+    }
+
+    /** Stops offering the LANs for which the view has another fit gateway, and returns these LANs. */
+    List<Prefix> handOverLans(PeerView view) {
+        Set<NodeName> unfit = new HashSet<>(members.yielding());
+        unfit.add(settings.name());
+        Attachment now = claim.now().attachment();
+        List<Prefix> moved = view.lans().stream()
+                .filter(lan -> lan.use() != Lan.Use.INVALID && !unfit.containsAll(lan.gateways()))
+                .map(Lan::prefix)
+                .filter(now.lans()::contains)
+                .toList();
+        attach(now.without(moved));
+        return moved;
+    }
+
+    private void attach(Attachment attachment) {
+        if (claim.attach(attachment)) {
+            context.membership.advertise(claim.now());
+        }
+    }
+}

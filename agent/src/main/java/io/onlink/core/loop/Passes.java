@@ -1,0 +1,232 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.mesh.claim.ViewHash;
+import io.onlink.core.mesh.member.Departure;
+import io.onlink.core.mesh.member.MemberTable;
+import io.onlink.core.mesh.member.Silence;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Hop;
+import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.KernelException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** This class runs the passes of the {@link Agent}, and keeps what each pass needs from the pass before. */
+final class Passes {
+    private final NodeSettings settings;
+    private final AgentContext context;
+    private final MemberTable members;
+    private final PeerEvidence last;
+    private final Advertiser advertiser;
+    private final PeerSelection selection;
+    private final Drift drift;
+    private final ChangeLog changeLog = new ChangeLog();
+    private final LoopProblems problems = new LoopProblems();
+
+    // The agent gives events to the next two parts between the passes.
+    final Admission admission;
+    final Adoption adoption = new Adoption();
+
+    private Status status = Status.STARTING;
+    private List<Hop> hops = List.of();
+    private @Nullable List<Advertisement> storedPeers;
+
+    /** An outcome says what a pass has done to the kernel. The result is null if the kernel could not be used. */
+    private record Outcome(
+            @Nullable ReconcileResult result,
+            List<Change> repairs,
+            Optional<Change.SetMtu> newMtu,
+            List<Rejection> rejections) {}
+
+    Passes(NodeSettings settings, Advertisement self, AgentContext context, MemberTable members, PeerEvidence last) {
+        this.settings = settings;
+        this.context = context;
+        this.members = members;
+        this.last = last;
+        this.advertiser = new Advertiser(settings, self, context, members, context.clock.getAsLong());
+        this.admission = new Admission(self, settings, context, members, advertiser.claim, problems);
+        this.selection = new PeerSelection(settings, context, members, admission, adoption);
+        this.drift = new Drift(settings.links().tunnel());
+    }
+
+    /**
+     * Runs one pass, and returns its report. The caller must then call {@link #publish}.
+     *
+     * @param overrun whether the kernel has dropped notifications
+     * @param gossipAt when the first gossip that led to this pass arrived
+     */
+    PassReport run(Trigger trigger, boolean overrun, OptionalLong gossipAt, PassSchedule schedule) {
+        long start = context.clock.getAsLong();
+        Map<NodeName, Departure> departures = takeDepartures(start);
+        boolean adoptionEnds = adoption.endIfDue(
+                context.keyProofs.isPending(), hosts -> admission.isComplete() || members.expelsUnknown(hosts), start);
+        members.due(start).forEach(context.askHost);
+        List<Advertisement> claims = members.claims(start);
+        schedule.wants(claims);
+        advertiser.answer(claims, view().peers(), admission.isComplete(), start);
+        Outcome outcome = reconcile(trigger, claims, adoptionEnds, start);
+        context.register.storeChanges();
+
+        MembershipSnapshot gossip = admission.authentic();
+        last.index = last.index.updated(hops, gossip.alive());
+        return new PassReport(
+                trigger,
+                context.clock.getAsLong() - start,
+                outcome.result,
+                status,
+                new PassReport.Members(members.alive(), status.silent().size(), status.guarded(), members.left()),
+                overrun,
+                outcome.repairs,
+                outcome.newMtu,
+                new PassReport.News(
+                        gossip.alive(),
+                        members.peers(),
+                        members.absent(),
+                        gossip.left(),
+                        gossipAt,
+                        departures,
+                        outcome.rejections),
+                last.index,
+                context.probes);
+    }
+
+    /** Gives the report to the features, and starts the work that needs the routes of its pass. */
+    void publish(PassReport report, long now) {
+        drift.passed(report);
+        context.reports.accept(report);
+        members.dueAbsent(now).forEach(context.askHost);
+        ReconcileResult result = report.result();
+        context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), now);
+    }
+
+    private Map<NodeName, Departure> takeDepartures(long now) {
+        members.expire(now);
+        Map<NodeName, Departure> departures = members.departures();
+        changeLog.members(members, departures);
+        context.reconciler.departed(departures);
+        adoption.claim(view().peers().stream().filter(peer -> departures.containsKey(peer.name())));
+        return departures;
+    }
+
+    private Outcome reconcile(Trigger trigger, List<Advertisement> claims, boolean adoptionEnds, long now) {
+        ReconcileResult result;
+        try {
+            result = context.reconciler.reconcile(
+                    dump -> select(dump, claims), selection::mayDelete, context.paths.get(), OptionalLong.of(now));
+        } catch (KernelException e) {
+            status = statusAfterFailure(e.text());
+            return new Outcome(null, List.of(), Optional.empty(), List.of());
+        }
+        Optional<Change.SetMtu> newMtu = drift.newMtu(result);
+        // Only a change that the agent had no reason to make is a repair of what another program did.
+        boolean intended =
+                adoptionEnds || !result.view().equals(view()) || !result.hops().equals(hops);
+        List<Change> repairs = intended ? List.of() : drift.repairs(result, newMtu);
+        remember(result);
+        String reason = repairs.isEmpty() ? trigger.label() : "drift";
+        List<Rejection> rejections = changeLog.pass(reason, result, context.clock.getAsLong());
+        status = statusAfter(result);
+        storePeers();
+        return new Outcome(result, repairs, newMtu, rejections);
+    }
+
+    private PeerView select(Dump dump, List<Advertisement> claims) {
+        advertiser.follow(dump);
+        return selection.select(dump, advertiser.claim.local(), claims, view());
+    }
+
+    private void remember(ReconcileResult result) {
+        PeerView now = result.view();
+        adoption.claim(now.peers().stream().filter(peer -> !members.isCached(peer.name())));
+        if (!now.peers().equals(view().peers())) {
+            context.register.claimedBy(now);
+        }
+        last.view = now;
+        hops = result.hops();
+    }
+
+    /**
+     * Stores the peers for the next start. If all peers have lost their routes, the last list stays, because this host
+     * may be isolated. It does not stay after a leave or the deletion of a key: the agent must not take such peers back.
+     */
+    private void storePeers() {
+        boolean keyDeleted = context.keyProofs.isPending();
+        if (!admission.isComplete() && !keyDeleted) {
+            return;
+        }
+        List<Advertisement> peers = view().peers().stream()
+                .map(peer -> members.peer(peer.name()))
+                .filter(member -> member != null && context.keyProofs.mayStore(member))
+                .toList();
+        if (peers.equals(storedPeers)) {
+            // Equal claims may be other objects, and the next comparison is faster with the new objects.
+            storedPeers = peers;
+        } else if (!peers.isEmpty() || members.left() > 0 || keyDeleted) {
+            storedPeers = peers;
+            context.peerStore.accept(peers);
+        }
+    }
+
+    private Status statusAfter(ReconcileResult result) {
+        Advertisement self = advertiser.claim.now();
+        PeerView view = result.view();
+        Map<NodeName, Silence> silent = members.silent();
+        Collection<Advertisement> claims = settings.site().network().isEmpty() ? List.of() : members.peers();
+        return new Status(
+                result.tunnelUp(),
+                admission.isComplete(),
+                result.desired().routes().size(),
+                result.installed(),
+                members.isolated(),
+                view,
+                () -> ViewHash.of(self, view, silent.keySet(), claims),
+                problems.after(result, "", members, advertiser.claim),
+                members.cached(),
+                true,
+                silent);
+    }
+
+    /** The kernel could not be read or written, so the status shows the routes as they were last known. */
+    private Status statusAfterFailure(String error) {
+        boolean up = context.reconciler.tunnelUp();
+        return new Status(
+                up,
+                admission.isComplete(),
+                status.routesDesired(),
+                up ? status.routesInstalled() : 0,
+                members.isolated(),
+                status.view(),
+                status.viewHash(),
+                problems.after(null, error, members, advertiser.claim),
+                members.cached(),
+                false,
+                members.silent());
+    }
+
+    /** Returns the peers that the last successful pass has routed. */
+    PeerView view() {
+        return last.view;
+    }
+
+    /** Returns whether a pass would find the same claims as the last pass, so that it could change only the status. */
+    boolean hasSameClaims(long now) {
+        return status.viewComplete() == admission.isComplete()
+                && view().absent().equals(members.absentAddresses())
+                && selection.hasDecided(members.claims(now));
+    }
+
+    List<Prefix> handOverLans() {
+        return advertiser.handOverLans(view());
+    }
+}

@@ -1,0 +1,116 @@
+package io.onlink.core.loop;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.LocalConstraints;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.claim.Rejection;
+import io.onlink.core.mesh.member.MemberTable;
+import io.onlink.linux.model.Dump;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** This class decides which claims get routes on this host, given the addresses and links that the host has now. */
+final class PeerSelection {
+    private final NodeSettings settings;
+    private final AgentContext context;
+    private final MemberTable members;
+    private final Admission admission;
+    private final Adoption adoption;
+    private final Set<Ipv4> seedAddresses = new HashSet<>();
+    private @Nullable Decided decided;
+
+    /** A decision is kept with its inputs, because most passes have the same inputs as the pass before. */
+    private record Decided(LocalConstraints here, List<Advertisement> claims, Set<NodeName> yielding, PeerView view) {}
+
+    PeerSelection(
+            NodeSettings settings, AgentContext context, MemberTable members, Admission admission, Adoption adoption) {
+        this.settings = settings;
+        this.context = context;
+        this.members = members;
+        this.admission = admission;
+        this.adoption = adoption;
+        settings.seeds().forEach(seed -> seed.address().ifPresent(seedAddresses::add));
+    }
+
+    /** Returns the peers to route to, and the reasons for all refused claims. {@code before} is the last result. */
+    PeerView select(Dump dump, Advertisement self, List<Advertisement> claims, PeerView before) {
+        LocalConstraints here = constraints(dump, self);
+        if (decided == null || !decided.here.equals(here) || !hasDecided(claims)) {
+            decided = new Decided(here, claims, members.yielding(), PeerView.of(here, claims, members::advertised));
+        }
+        PeerView admitted = admission.isComplete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
+        List<Rejection> rejections = new ArrayList<>();
+        admitted.rejections().forEach(rejection -> rejections.add(withAdvice(rejection)));
+        rejections.addAll(admission.rejections());
+        if (!admitted.peers().equals(before.peers())) {
+            members.giveWayTo(admitted.peers());
+        }
+        return new PeerView(admitted.peers(), rejections, admitted.lans(), members.absentAddresses());
+    }
+
+    /** Returns whether the last decision was made for the same claims and the same gateways of LANs. */
+    boolean hasDecided(List<Advertisement> claims) {
+        return decided != null && decided.yielding.equals(members.yielding()) && decided.claims.equals(claims);
+    }
+
+    private LocalConstraints constraints(Dump dump, Advertisement self) {
+        Set<Ipv4> reserved = seedsInUse();
+        reserved.addAll(dump.gateways());
+        // The route to a LAN must leave the way to an absent host on the underlay.
+        members.absent().stream()
+                .map(Advertisement::nodeIp)
+                .filter(ip -> settings.rules().lans().stream().anyMatch(lan -> lan.contains(ip)))
+                .forEach(reserved::add);
+        List<String> ownLinks =
+                List.of(settings.links().tunnel(), settings.links().bridge());
+        return new LocalConstraints(self, settings.rules(), dump.networksWithout(ownLinks), reserved, dump.addresses());
+    }
+
+    /**
+     * Returns the addresses of seeds, which no claim may cover. A resolved name counts only if a member has that
+     * address, because a DNS answer alone must not remove a route.
+     */
+    private Set<Ipv4> seedsInUse() {
+        Set<Ipv4> seeds = new HashSet<>(context.membership.seeds());
+        seeds.addAll(seedAddresses);
+        seeds.remove(settings.links().nodeIp());
+        Set<Ipv4> unused = new HashSet<>(seeds);
+        unused.removeAll(seedAddresses);
+        if (!unused.isEmpty()) {
+            members.peers().forEach(member -> unused.remove(member.nodeIp()));
+        }
+        seeds.removeAll(unused);
+        return seeds;
+    }
+
+    /** Adds what to change on this host to a rejection of this host's own claim. */
+    private Rejection withAdvice(Rejection rejection) {
+        String advice = switch (rejection.reason()) {
+            case CONTESTED, OWN_SUBNET -> context.subnetAdvice;
+            case NODE_IP -> "choose another --node-ip";
+            default -> "";
+        };
+        if (advice.isEmpty() || !rejection.member().equals(settings.name().text())) {
+            return rejection;
+        }
+        String text = rejection.text() + "; no host routes to this one, " + advice;
+        return new Rejection(rejection.member(), rejection.reason(), text, rejection.subnets());
+    }
+
+    /** Returns whether a route that no peer wants may go now, although the agent may have found it at its start. */
+    boolean mayDelete(Prefix dst) {
+        return !adoption.protects(dst) || coversAMember(dst);
+    }
+
+    /** A host may have joined from inside a LAN while this agent was stopped. */
+    private boolean coversAMember(Prefix dst) {
+        return settings.rules().lans().stream().anyMatch(lan -> lan.contains(dst))
+                && members.peers().stream().anyMatch(member -> dst.contains(member.nodeIp()));
+    }
+}
