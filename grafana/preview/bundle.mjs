@@ -10,10 +10,12 @@ const interop = {
   setup(build) {
     build.onLoad({ filter: /node_modules\/@grafana\/.*\.mjs$/ }, async ({ path: file }) => {
       const text = await fs.promises.readFile(file, 'utf8');
-      const contents = text.replace(/^import (\w+)( from |, \{[^}]*\} from )'([^']+)';/gm, (line, name, _rest, module) =>
-        OURS.test(module)
-          ? line
-          : `${line.replace(`import ${name}`, `import __${name}`)}\nconst ${name} = (__${name} && __${name}.default) || __${name};`,
+      const contents = text.replace(
+        /^import (\w+)( from |, \{[^}]*\} from )'([^']+)';/gm,
+        (line, name, _rest, module) =>
+          OURS.test(module)
+            ? line
+            : `${line.replace(`import ${name}`, `import __${name}`)}\nconst ${name} = (__${name} && __${name}.default) || __${name};`,
       );
       return { contents, loader: 'js', resolveDir: path.dirname(file) };
     });

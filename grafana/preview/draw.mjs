@@ -22,7 +22,11 @@ const PAGE =
 fs.writeFileSync(path.join(DATA, 'nothing.yml'), 'scrape_configs: []\n');
 const prometheus = spawn(
   process.env.PROMETHEUS ?? 'prometheus',
-  [`--config.file=${DATA}/nothing.yml`, `--storage.tsdb.path=${DATA}/data`, `--web.listen-address=127.0.0.1:${PROMETHEUS}`],
+  [
+    `--config.file=${DATA}/nothing.yml`,
+    `--storage.tsdb.path=${DATA}/data`,
+    `--web.listen-address=127.0.0.1:${PROMETHEUS}`,
+  ],
   { stdio: 'ignore' },
 );
 process.on('exit', () => prometheus.kill());

@@ -1,5 +1,12 @@
 // Turns a panel's queries into the data frames that Grafana's components draw.
-import { FieldType, getDisplayProcessor, getFieldDisplayName, getFieldMatcher, standardTransformers, toDataFrame } from '@grafana/data';
+import {
+  FieldType,
+  getDisplayProcessor,
+  getFieldDisplayName,
+  getFieldMatcher,
+  standardTransformers,
+  toDataFrame,
+} from '@grafana/data';
 import { lastValueFrom, of } from 'rxjs';
 
 const STEP_SECONDS = 4;
@@ -48,7 +55,9 @@ function table(series, valueName) {
 // A step without a sample is a gap in the line.
 function line({ metric, value, values = [value] }, target, { from, to }) {
   const name = target.legendFormat.replace(/\{\{(\w+)\}\}/g, (_, label) => metric[label] ?? '');
-  const times = target.instant ? [to] : Array.from({ length: (to - from) / STEP_SECONDS + 1 }, (_, i) => from + i * STEP_SECONDS);
+  const times = target.instant
+    ? [to]
+    : Array.from({ length: (to - from) / STEP_SECONDS + 1 }, (_, i) => from + i * STEP_SECONDS);
   const samples = new Map(values);
   return toDataFrame({
     fields: [

@@ -40,7 +40,14 @@ function Timeline({ panel, data, width, height }) {
   const colors = new Map(data.flatMap(periods).map(({ text, color }) => [text, color]));
   return (
     <>
-      <svg aria-hidden="true" width={width} height={bottom + 22} fill={theme.colors.text.primary} fontSize={12} display="block">
+      <svg
+        aria-hidden="true"
+        width={width}
+        height={bottom + 22}
+        fill={theme.colors.text.primary}
+        fontSize={12}
+        display="block"
+      >
         {minutes.map((time) => (
           <g key={time}>
             <line x1={at(time)} x2={at(time)} y2={bottom} stroke={theme.colors.border.weak} />
@@ -81,7 +88,16 @@ function Body({ panel, data, ...size }) {
   } = panel;
   if (type === 'stat') {
     const value = getDisplayProcessor({ field: { config: defaults }, theme })(data[0]?.fields[1].values.at(-1) ?? null);
-    return <BigValue theme={theme} {...size} value={value} colorMode={options.colorMode} graphMode="none" justifyMode="center" />;
+    return (
+      <BigValue
+        theme={theme}
+        {...size}
+        value={value}
+        colorMode={options.colorMode}
+        graphMode="none"
+        justifyMode="center"
+      />
+    );
   }
   if (!data.length) {
     return (
@@ -97,12 +113,28 @@ function Body({ panel, data, ...size }) {
       </div>
     );
   if (type === 'state-timeline') return <Timeline panel={panel} data={data} {...size} />;
-  return <TimeSeries frames={data} structureRev={1} timeRange={timeRange} timeZone="utc" {...size} legend={options.legend} options={{}} />;
+  return (
+    <TimeSeries
+      frames={data}
+      structureRev={1}
+      timeRange={timeRange}
+      timeZone="utc"
+      {...size}
+      legend={options.legend}
+      options={{}}
+    />
+  );
 }
 
 function Panel({ panel, data }) {
   const { x, y, w, h } = panel.gridPos;
-  const place = { position: 'absolute', left: x * COLUMN + GAP, top: y * LINE + HEADER, width: w * COLUMN - GAP, height: h * LINE - GAP };
+  const place = {
+    position: 'absolute',
+    left: x * COLUMN + GAP,
+    top: y * LINE + HEADER,
+    width: w * COLUMN - GAP,
+    height: h * LINE - GAP,
+  };
   if (panel.type === 'row') {
     return (
       <div style={{ ...place, display: 'flex', alignItems: 'center', gap: GAP }}>
@@ -110,7 +142,9 @@ function Panel({ panel, data }) {
           <path d={panel.collapsed ? 'M6 4l4 4-4 4' : 'M4 6l4 4 4-4'} fill="none" stroke="currentColor" />
         </svg>
         <span style={{ fontSize: 16 }}>{panel.title}</span>
-        {panel.collapsed && <span style={{ fontSize: 12, color: theme.colors.text.secondary }}>({panel.panels.length} panels)</span>}
+        {panel.collapsed && (
+          <span style={{ fontSize: 12, color: theme.colors.text.secondary }}>({panel.panels.length} panels)</span>
+        )}
       </div>
     );
   }
@@ -162,9 +196,18 @@ async function main() {
   await Promise.all([400, 500].map((weight) => document.fonts.load(`${weight} 12px Inter`)));
   const board = await (await fetch(`/dashboards/${asked.board}.json`)).json();
   const panels = visible(board.panels);
-  const data = await Promise.all(panels.map((panel) => panel.targets && frames(panel, { from, to, instance: asked.instance }, theme)));
+  const data = await Promise.all(
+    panels.map((panel) => panel.targets && frames(panel, { from, to, instance: asked.instance }, theme)),
+  );
   render(
-    <div id="board" style={{ position: 'relative', height: bottomOf(panels) * LINE + HEADER, background: theme.colors.background.canvas }}>
+    <div
+      id="board"
+      style={{
+        position: 'relative',
+        height: bottomOf(panels) * LINE + HEADER,
+        background: theme.colors.background.canvas,
+      }}
+    >
       <div style={{ position: 'absolute', left: 16, top: 12, fontSize: 20 }}>{board.title}</div>
       <div style={{ position: 'absolute', right: 16, top: 18, fontSize: 13, color: theme.colors.text.secondary }}>
         Data of a lab run, drawn with Grafana's panel components

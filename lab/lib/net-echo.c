@@ -1,7 +1,7 @@
 // A server and its client for both IP versions. The answer says who has answered, and which source address it has seen.
 //
-// net-echo serve PORT                             answers TCP and UDP with "HOSTNAME CLIENT" and as many bytes as it got
-// net-echo tcp|udp ADDRESS PORT [BYTES [SOURCE]]  prints that line if all bytes came back
+// net-echo serve PORT                             answers TCP and UDP with "HOSTNAME CLIENT" and as many bytes as it
+// got net-echo tcp|udp ADDRESS PORT [BYTES [SOURCE]]  prints that line if all bytes came back
 #include <arpa/inet.h>
 #include <signal.h>
 #include <stdio.h>

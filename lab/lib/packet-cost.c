@@ -1,9 +1,11 @@
-// Compares the CPU time that packets take on several paths. All hosts of a path run on one processor, within the sender's system call.
+// Compares the CPU time that packets take on several paths. All hosts of a path run on one processor, within the
+// sender's system call.
 //
 // usage: packet-cost small|bulk ROUNDS NAME,SENDER,RECEIVER,ADDRESS...     SENDER and RECEIVER are network namespaces
 //
-// A round times a short burst on each path, in random order. Each line has a path's rate divided by that of the first path: the median
-// and the quartiles of all rounds. A burst takes less than a millisecond, so other programs disturb only few rounds.
+// A round times a short burst on each path, in random order. Each line has a path's rate divided by that of the first
+// path: the median and the quartiles of all rounds. A burst takes less than a millisecond, so other programs disturb
+// only few rounds.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <err.h>
@@ -54,7 +56,8 @@ static int socket_in(const struct path *path, const char *namespace) {
   return fd;
 }
 
-// Connection tracking treats a flow differently until it has seen an answer. Later packets end in the receiver's full buffer.
+// Connection tracking treats a flow differently until it has seen an answer. Later packets end in the receiver's full
+// buffer.
 static void establish_udp(const struct path *path) {
   struct sockaddr_in client;
   socklen_t size = sizeof client;
@@ -72,7 +75,8 @@ static struct path open_path(char *text, int rounds) {
   const char *sender = strsep(&text, ","), *receiver = strsep(&text, ",");
   struct sockaddr_in server = {.sin_family = AF_INET};
   socklen_t size = sizeof server;
-  if (!text || inet_pton(AF_INET, text, &server.sin_addr) != 1) errx(64, "%s: expected NAME,SENDER,RECEIVER,ADDRESS", path.name);
+  if (!text || inet_pton(AF_INET, text, &server.sin_addr) != 1)
+    errx(64, "%s: expected NAME,SENDER,RECEIVER,ADDRESS", path.name);
   path.receiver = socket_in(&path, receiver);
   must(bind(path.receiver, (struct sockaddr *)&server, size), &path, "bind");
   must(getsockname(path.receiver, (struct sockaddr *)&server, &size), &path, "getsockname");
@@ -134,7 +138,8 @@ static void report(const struct path *path, const struct path *first, int rounds
 
 int main(int argc, char **argv) {
   int count = argc - 3, rounds = argc > 2 ? atoi(argv[2]) : 0;
-  if (count < 1 || count > MAX_PATHS || rounds < 1) errx(64, "usage: packet-cost small|bulk ROUNDS NAME,SENDER,RECEIVER,ADDRESS...");
+  if (count < 1 || count > MAX_PATHS || rounds < 1)
+    errx(64, "usage: packet-cost small|bulk ROUNDS NAME,SENDER,RECEIVER,ADDRESS...");
   small = strcmp(argv[1], "small") == 0;
   cpu_set_t one;
   CPU_ZERO(&one);
