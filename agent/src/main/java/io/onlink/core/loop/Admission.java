@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which of the runs that gossip hears count, and gives those to the {@link MemberTable}. A run must pass the {@link NodeKeyCheck}.
- * It must not be an earlier run of this node, or a newcomer with a name that is in use. Of the loop's thread.
+ * This class decides which advertisements from gossip count, and gives them to the {@link MemberTable}. An
+ * advertisement must pass the {@link NodeKeyCheck}. It must not come from an earlier start of this agent, or from a
+ * newcomer with a name that is in use. Only the loop's thread uses this class.
  */
 final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -30,7 +31,7 @@ final class Admission {
     private final NodeKeyCheck keyCheck;
     private final RecentDuplicates duplicates;
 
-    /** What gossip has reported last. */
+    /** This is the latest list of members from gossip, before any check. */
     private MembershipSnapshot unchecked = MembershipSnapshot.NONE;
 
     private MembershipSnapshot authentic = MembershipSnapshot.NONE;
@@ -52,12 +53,12 @@ final class Admission {
         this.duplicates = new RecentDuplicates(self);
     }
 
-    /** Whether {@link #judge} has work: gossip has reported something, or a wait has ended. */
+    /** Returns whether {@link #judge} has work, because gossip has reported something or a wait has ended. */
     boolean isDue(EventQueue.Batch batch, long now) {
         return batch.gossip() != null || !batch.confirmed().isEmpty() || untilDue(now) <= 0;
     }
 
-    /** Nanoseconds until the last snapshot of gossip has to be judged again. */
+    /** Returns the nanoseconds until the latest list of members from gossip has to be checked again. */
     long untilDue(long now) {
         return LongStream.concat(duplicates.until().stream(), keyCheck.dueAt(now).stream())
                 .map(at -> at - now)
@@ -65,7 +66,7 @@ final class Admission {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Judges the newest snapshot. Returns whether there is news. */
+    /** Checks gossip's latest list of members, and updates the member table. Returns whether there is news. */
     boolean judge(EventQueue.Batch batch, long now) {
         unchecked = batch.gossip() != null ? batch.gossip() : unchecked;
         MembershipSnapshot before = others;
@@ -86,7 +87,7 @@ final class Admission {
     }
 
     private void logConnected() {
-        // Gossip may still list the run in which a host chose its subnet.
+        // A host may be listed twice, because it first joins gossip only to choose its subnet.
         long count = others.alive().stream()
                 .map(Advertisement::name)
                 .filter(name -> !name.equals(claim.now().name()))
@@ -95,12 +96,12 @@ final class Admission {
         LOG.info("connected to the mesh; {}", count == 0 ? "no other host has joined yet" : "other hosts: " + count);
     }
 
-    /** The runs that pass the {@link NodeKeyCheck}. */
+    /** Returns the members whose advertisements have passed the {@link NodeKeyCheck}. */
     MembershipSnapshot authentic() {
         return authentic;
     }
 
-    /** Whether gossip has learned all members, or knows that there are none. */
+    /** Returns whether gossip has learned all members, or knows that there are none. */
     boolean isComplete() {
         return others.complete();
     }

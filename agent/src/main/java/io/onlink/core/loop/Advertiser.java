@@ -58,7 +58,7 @@ final class Advertiser {
         }
     }
 
-    /** The only seed of an existing mesh cannot ask for the members. They need some time to find that seed. */
+    /** Returns whether to wait for members. A mesh's only seed cannot ask for them, so they must find that seed. */
     private boolean awaitsMembers(long now) {
         return !context.newMesh
                 && context.membership.isOnlySeed()
@@ -70,7 +70,7 @@ final class Advertiser {
         attach(settings.attachment(dump).offering(context.instances.get()));
     }
 
-    /** Stops offering the LANs for which the view has another fit gateway, and returns these LANs. */
+    /** Stops offering the LANs for which another working gateway exists, and returns these LANs. */
     List<Prefix> handOverLans(PeerView view) {
         Set<NodeName> unfit = new HashSet<>(members.yielding());
         unfit.add(settings.name());

@@ -33,7 +33,7 @@ public final class Agent {
     /** After a pause of the process, gossip needs this time to hear which members are alive. */
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
-    /** Above this many peers, news that changes no claim can wait for its pass. Only the status is late then. */
+    /** Above this many peers, gossip that changes no claim causes no immediate pass. Only the status is late. */
     static final int LARGE_MESH = 1000;
 
     private final NodeSettings settings;
@@ -52,12 +52,12 @@ public final class Agent {
         MINOR_NEWS,
         /** The kernel has reported a change, which may need a repair. */
         KERNEL,
-        /** A question to a host is due, or an answer or a check has changed nothing. */
+        /** A liveness probe is due, or a probe's result or a check of claims has changed nothing. */
         NO_NEWS,
         TIMER
     }
 
-    /** Creates the loop of the host that advertises {@code self}. A seeded random generator makes it repeatable. */
+    /** Creates the loop of the host that advertises {@code self}. A seeded {@code random} makes tests repeatable. */
     public Agent(NodeSettings settings, Advertisement self, AgentContext context, RandomGenerator random) {
         this.settings = settings;
         this.context = context;
@@ -103,7 +103,7 @@ public final class Agent {
         }
     }
 
-    /** Stops offering the LANs that another host offers too, and returns them. Call it after {@link #run}. */
+    /** Stops offering the LANs that another host offers too, and returns these LANs. Call it after {@link #run}. */
     public List<Prefix> handOverLans() {
         return passes.handOverLans();
     }
@@ -179,7 +179,7 @@ public final class Agent {
         return news;
     }
 
-    /** Applies the answers of hosts and the deleted Kubernetes Nodes. Returns whether a peer has changed. */
+    /** Applies the results of liveness probes and deleted Kubernetes Nodes. Returns whether a peer has changed. */
     private boolean takeAnswers(EventQueue.Batch batch, long now) {
         boolean changed = false;
         for (EventQueue.Answer answer : batch.answers()) {
@@ -191,7 +191,7 @@ public final class Agent {
         return changed;
     }
 
-    /** Silent hosts are asked every two seconds. Such a question alone is not worth a pass. */
+    /** Runs a pass if one is due, and otherwise only sends the liveness probes, which repeat every two seconds. */
     private void passOnlyIfDue(Trigger trigger, EventQueue.Batch batch, long now) {
         if (untilPass(now) <= 0) {
             pass(trigger, batch);

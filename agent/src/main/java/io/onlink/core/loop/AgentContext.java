@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the loop is connected to.
+ * The context connects the agent's loop to the kernel, to gossip and to the features.
  *
- * <p>The constructor takes what every agent needs. The other parts do nothing unless they are set.
+ * <p>The constructor takes the parts that every agent needs. The other parts do nothing unless they are set.
  */
 public final class AgentContext {
     final Reconciler reconciler;
@@ -40,7 +40,7 @@ public final class AgentContext {
     boolean newMesh;
     Supplier<List<Instance>> instances = List::of;
 
-    /** The clock is monotonic and counts nanoseconds. */
+    /** Creates a context with only the required parts. The clock must be monotonic and count nanoseconds. */
     public AgentContext(Reconciler reconciler, Membership membership, EventQueue events, LongSupplier clock) {
         this.reconciler = reconciler;
         this.membership = membership;
@@ -48,49 +48,52 @@ public final class AgentContext {
         this.clock = clock;
     }
 
-    /** Asks the host of a silent peer for a sign of life. The result must come to {@link EventQueue#answered}. */
+    /** Sets how a silent peer's host is probed for liveness. The result must go to {@link EventQueue#answered}. */
     public AgentContext askHosts(Consumer<Advertisement> ask) {
         askHost = ask;
         return this;
     }
 
-    /** Receives the report of each pass, on the agent's thread. */
+    /** Sets the consumer that gets the report of each pass, on the loop's thread. */
     public AgentContext reportTo(Consumer<PassReport> consumer) {
         reports = consumer;
         return this;
     }
 
-    /** Stores this node's claim when its generation or seniority changes, so that a restart keeps them. */
+    /** Sets where this host's claim is stored when its generation or seniority changes, so a restart keeps both. */
     public AgentContext storeClaim(Consumer<Advertisement> store) {
         claimStore = store;
         return this;
     }
 
-    /** The peers of the previous run. They get routes until another host responds. */
+    /** Sets the peers that the agent had before its restart. They get routes until another host responds. */
     public AgentContext cachedPeers(List<Advertisement> peers) {
         cachedPeers = peers;
         return this;
     }
 
-    /** Stores the peers for the next run whenever they change. */
+    /** Sets where the list of peers is stored whenever it changes, for the next start of the agent. */
     public AgentContext storePeers(Consumer<List<Advertisement>> store) {
         peerStore = store;
         return this;
     }
 
-    /** What to do if another node owns this node's subnet. */
+    /** Sets the advice that the user gets if another host owns this host's subnet. */
     public AgentContext subnetAdvice(String advice) {
         subnetAdvice = advice;
         return this;
     }
 
-    /** Which peers have a remaining key after a mesh key was deleted. */
+    /** Sets the record of the peers that have proven a remaining mesh key after a key was deleted. */
     public AgentContext keyProofs(KeyProofs proofs) {
         keyProofs = proofs;
         return this;
     }
 
-    /** Each pass chooses carriers and MTUs by one of the {@code tables}. Its report passes on the {@code newest} results. */
+    /**
+     * Sets the sources of probe results. Each pass takes a table from {@code tables} to choose carriers and MTUs. The
+     * report of the pass gives {@code newest} to the features.
+     */
     public AgentContext paths(Supplier<PathFacts> tables, ProbeResults newest) {
         paths = tables;
         probes = newest;
@@ -103,7 +106,7 @@ public final class AgentContext {
         return this;
     }
 
-    /** Sets the register that the loop keeps up to date. */
+    /** Sets the register of hosts that the loop keeps up to date. */
     public AgentContext register(HostRegister hosts) {
         register = hosts;
         return this;
@@ -115,7 +118,7 @@ public final class AgentContext {
         return this;
     }
 
-    /** Sets who knows the instances that this node advertises. Each pass asks it. */
+    /** Sets the source of the service instances that this host advertises. Each pass reads that source. */
     public AgentContext instances(Supplier<List<Instance>> offered) {
         instances = offered;
         return this;

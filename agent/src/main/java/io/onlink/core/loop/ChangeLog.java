@@ -16,22 +16,22 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the changes of each pass, one line each. */
+/** This class logs the changes of each reconcile pass, with one line for each change. */
 final class ChangeLog {
-    /** Changes of one pass that get their own line. The rest is logged as a number. */
+    /** At most this many changes of a pass get their own line. Of the other changes, only the number is logged. */
     private static final int MAX_LINES = 50;
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
 
     private final RejectionLog rejections = new RejectionLog();
 
-    /** Peers by node IP, from the previous pass: a route may be deleted when its peer is gone from the view. */
+    /** The map names the previous pass's peers by node IP, because a deleted route's peer may be gone by now. */
     private Map<Ipv4, NodeName> names = Map.of();
 
     /**
-     * Logs a pass.
+     * Logs the kernel changes and the rejected claims of a pass.
      *
-     * @return the rejected claims that got a line, with the text of that line
+     * @return the rejected claims that were logged, each with the text of its log line
      */
     List<Rejection> pass(String reason, ReconcileResult result, long nowNanos) {
         Map<Ipv4, NodeName> now = new HashMap<>();
@@ -51,7 +51,7 @@ final class ChangeLog {
         return name == null ? "" : "peer " + name + ", ";
     }
 
-    /** Logs what has happened to peers with silent agents since the last call. */
+    /** Logs the peers that have become silent, have returned or have departed since the last call. */
     void members(MemberTable members, Map<NodeName, Departure> departures) {
         for (MemberTable.Change change : members.changes()) {
             LOG.debug("{}: {} to {}: {}", change.name(), change.from(), change.to(), change.reason());

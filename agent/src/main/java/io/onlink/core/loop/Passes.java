@@ -34,7 +34,7 @@ final class Passes {
     private final ChangeLog changeLog = new ChangeLog();
     private final LoopProblems problems = new LoopProblems();
 
-    // The agent gives events to the next two parts between the passes.
+    // The agent also updates admission and adoption between the passes.
     final Admission admission;
     final Adoption adoption = new Adoption();
 
@@ -158,7 +158,7 @@ final class Passes {
 
     /**
      * Stores the peers for the next start. If all peers have lost their routes, the last list stays, because this host
-     * may be isolated. It does not stay after a leave or the deletion of a key: the agent must not take such peers back.
+     * may be isolated. After a leave or a deleted key, even an empty list is stored, so that those peers do not return.
      */
     private void storePeers() {
         boolean keyDeleted = context.keyProofs.isPending();
@@ -197,7 +197,7 @@ final class Passes {
                 silent);
     }
 
-    /** The kernel could not be read or written, so the status shows the routes as they were last known. */
+    /** Returns the status after a failure to read or write the kernel. It shows the last known routes. */
     private Status statusAfterFailure(String error) {
         boolean up = context.reconciler.tunnelUp();
         return new Status(

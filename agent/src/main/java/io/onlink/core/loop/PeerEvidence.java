@@ -10,7 +10,7 @@ import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.core.route.plan.Way;
 import java.util.Optional;
 
-/** This class answers the questions of the {@link MemberTable} from the results of the last pass. */
+/** This class tells the {@link MemberTable} what the last pass has found out about each peer. */
 final class PeerEvidence implements MemberTable.Evidence {
     private final AgentContext context;
 
@@ -38,7 +38,7 @@ final class PeerEvidence implements MemberTable.Evidence {
     public Optional<Absence> absence(NodeName name) {
         var ways = index.named(name).orElse(null);
         Peer peer = view.named(name).orElse(null);
-        // A neighbour that still waits for its trial is not asked, because a route to it would count as a passed trial.
+        // A neighbour whose private address is still untested is not probed: a route would count as a passed test.
         if (ways == null || peer == null || ways.uses(way -> way.carrier().isDeadEnd())) {
             return Optional.empty();
         }
@@ -47,7 +47,7 @@ final class PeerEvidence implements MemberTable.Evidence {
         return Optional.of(new Absence(peer, ways.uses(Way::isRelayed), keepsRoute));
     }
 
-    /** After any deleted key or removal, an answer of a kernel cannot show that its host still belongs to the mesh. */
+    /** Bars absent hosts after any deleted key or removal, because a kernel's answer cannot prove membership. */
     @Override
     public boolean mustNotReturn(Advertisement host) {
         return context.exclusions.isRemoved(host)

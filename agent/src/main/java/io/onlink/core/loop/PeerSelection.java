@@ -62,7 +62,7 @@ final class PeerSelection {
     private LocalConstraints constraints(Dump dump, Advertisement self) {
         Set<Ipv4> reserved = seedsInUse();
         reserved.addAll(dump.gateways());
-        // The route to a LAN must leave the way to an absent host on the underlay.
+        // An absent host's node IP must stay reachable on the underlay, even if it lies in a routed LAN.
         members.absent().stream()
                 .map(Advertisement::nodeIp)
                 .filter(ip -> settings.rules().lans().stream().anyMatch(lan -> lan.contains(ip)))
@@ -89,7 +89,7 @@ final class PeerSelection {
         return seeds;
     }
 
-    /** Adds what to change on this host to a rejection of this host's own claim. */
+    /** Adds advice for the user to a rejection of this host's own claim. Other rejections stay as they are. */
     private Rejection withAdvice(Rejection rejection) {
         String advice = switch (rejection.reason()) {
             case CONTESTED, OWN_SUBNET -> context.subnetAdvice;
@@ -103,12 +103,12 @@ final class PeerSelection {
         return new Rejection(rejection.member(), rejection.reason(), text, rejection.subnets());
     }
 
-    /** Returns whether a route that no peer wants may go now, although the agent may have found it at its start. */
+    /** Returns whether an unwanted route may be deleted now. Routes found at the start are protected for a while. */
     boolean mayDelete(Prefix dst) {
         return !adoption.protects(dst) || coversAMember(dst);
     }
 
-    /** A host may have joined from inside a LAN while this agent was stopped. */
+    /** Returns whether a route to a LAN covers a member, which may have joined while this agent was stopped. */
     private boolean coversAMember(Prefix dst) {
         return settings.rules().lans().stream().anyMatch(lan -> lan.contains(dst))
                 && members.peers().stream().anyMatch(member -> dst.contains(member.nodeIp()));

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Pure code uses this record for a list that survives a restart of the agent.
+ * This record gives a list that survives a restart of the agent to code that does no file I/O itself.
  *
  * @param last the list that was stored before this start of the agent
  * @param keep stores the list for the next start, without waiting

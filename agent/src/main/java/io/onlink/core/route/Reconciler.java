@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  * <p>Only the loop's thread uses this class.
  */
 public final class Reconciler {
-    /** Up to this number of peers, routes are plain. Beyond it, nexthop objects make changes faster. */
+    /** With more peers than this, routes use nexthop objects, which make changes faster. */
     public static final int MAX_PLAIN_PEERS = 1000;
 
     private final Kernel kernel;
@@ -59,7 +59,7 @@ public final class Reconciler {
     private Carriers carriers = Carriers.PLAIN;
     private UnreachableRoutes unreachable = UnreachableRoutes.NONE;
 
-    /** This flag stays set once the mesh has had more than {@link #maxPlainPeers} peers in this run of the agent. */
+    /** This flag stays set once the mesh has had more than {@link #maxPlainPeers} peers since the agent's start. */
     private boolean largeMesh;
 
     private boolean tunnelUp;
@@ -202,7 +202,7 @@ public final class Reconciler {
         private final List<Change> applied = new ArrayList<>();
         private final List<Failure> failures = new ArrayList<>();
 
-        /** A step that changes links reads the kernel again, because routes refer to links by their index. */
+        /** This is the kernel's state. It is read again after links change, because routes name links by index. */
         private Dump dump = readKernel();
 
         private PeerView view = PeerView.EMPTY;
@@ -263,7 +263,7 @@ public final class Reconciler {
             plan = Plan.of(carriers, settings, facts, view, dump, blocked);
         }
 
-        /** Adds the missing unreachable routes. Returns the other changes to such routes, which end the pass. */
+        /** Adds the missing unreachable routes. Returns the other changes to such routes, which are applied last. */
         List<Change> addUnreachableRoutes() throws KernelException {
             Map<Boolean, List<Change>> changes = Stream.concat(
                             UnreachableRoutes.changes(dump, plan.unreachable()).stream(),
@@ -298,7 +298,7 @@ public final class Reconciler {
 
         Table chooseRoutes() {
             List<Hop> chosen = plan.hops(carriers, settings, facts, dump);
-            // An unchanged list keeps its identity, so observers can compare two passes without reading every hop.
+            // An unchanged list stays the same object, so observers can compare two passes without reading it.
             hops = chosen.equals(hops) ? hops : chosen;
             // A mesh near the limit would otherwise rewrite all its routes whenever a host joins or leaves.
             largeMesh |= view.peers().size() > maxPlainPeers;
@@ -317,7 +317,7 @@ public final class Reconciler {
             if (failures.isEmpty()) {
                 routes.addAll(desired.besides(before.routes()));
                 routes.addAll(desired.besides(before.standby()));
-                // The routes for the sources of trials have destinations of their own.
+                // Desired standby routes are not left over, even if no main route has their destination.
                 routes.removeAll(new HashSet<>(desired.standby()));
             } else {
                 // After a failure, an old route may still be there in place of the desired route.

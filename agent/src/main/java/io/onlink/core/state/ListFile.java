@@ -75,7 +75,7 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.FORMER, FormerHost::parse);
     }
 
-    /** Reads the file {@code forgotten}: the latest runs of {@code onlink forget}. */
+    /** Reads the file {@code forgotten}: the results of the latest {@code onlink forget} commands. */
     public static ListFile<Forgetting> forgotten(StateDirectory state) {
         return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);
     }
@@ -95,7 +95,7 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.HISTORY, parser);
     }
 
-    /** Returns this file in the form that pure code uses. */
+    /** Returns this file's list and a way to store it, for code that does no file I/O itself. */
     public Stored<T> stored() {
         return new Stored<>(last, this::keep);
     }

@@ -18,7 +18,7 @@ public final class OwnedSubnets {
         peers.forEach(peer -> peer.subnets().forEach(subnet -> owners.put(subnet, peer.name())));
     }
 
-    /** Owned subnets never overlap each other, so only the neighbours in order can overlap another one. */
+    /** Returns a peer whose subnet overlaps this subnet. Owned subnets are disjoint, so two lookups suffice. */
     public Optional<NodeName> ownerOf(Prefix subnet) {
         return Stream.of(owners.floorEntry(subnet), owners.higherEntry(subnet))
                 .filter(owned -> owned != null && owned.getKey().overlaps(subnet))

@@ -14,7 +14,7 @@ import java.time.Instant;
  * @param since the time of the death by the wall clock, which is the only clock that survives a restart
  */
 public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) {
-    /** Monitoring lists a dead host for this time. The alert for that host fires after five minutes. */
+    /** Monitoring lists a dead host for this long. The alert for that host fires after five minutes. */
     public static final Duration LISTED = Duration.ofHours(1);
 
     static DeadHost of(Advertisement claim, Instant since) {

@@ -12,7 +12,7 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
         return cause == Cause.EXPELLED || cause == Cause.REMOVED;
     }
 
-    /** One of these events has caused the departure. */
+    /** A cause is the event that has ended a host's routes, or the mesh's wait for that host. */
     public enum Cause {
         /** The host's agent has announced its leave. */
         LEFT,
@@ -26,7 +26,7 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
         EXPELLED,
         /** The host's agent is silent, and its Kubernetes Node was deleted. */
         DELETED,
-        /** {@code onlink remove} has taken the host out, or a change of the mesh key has left it behind. */
+        /** {@code onlink remove} has taken the host out, or the mesh key was changed without that host. */
         REMOVED,
         /** {@code onlink forget} has named the host, which had lost its routes before. */
         FORGOTTEN;

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * The exclusions say whose claims must be refused, after {@code onlink remove} or a change of the mesh key. The thread
- * of the orders writes them, and the loop reads them.
+ * {@code onlink-orders} writes the exclusions, and the agent's loop reads them.
  */
 public final class Exclusions {
     /** At most this many removals are kept. Beyond that, the oldest removal is forgotten. */
@@ -84,7 +84,7 @@ public final class Exclusions {
         return removedAt.isPresent() && now - removedAt.getAsLong() < LATELY.toNanos();
     }
 
-    /** The old mesh keys are retired, and only these hosts are known to have the new one. */
+    /** Notes that the old mesh keys are retired, and that only these hosts are known to have the new key. */
     public synchronized void keepOnly(Set<NodeName> names) {
         kept = Optional.of(names);
         news = true;
@@ -95,7 +95,7 @@ public final class Exclusions {
         return news;
     }
 
-    /** Ends {@link #hasNews}, and returns the names of a {@link #keepOnly} since the last call. */
+    /** Resets {@link #hasNews}. Returns the hosts with the new key if a rotation has ended since the last call. */
     synchronized Optional<Set<NodeName>> takeNews() {
         Optional<Set<NodeName>> names = kept;
         kept = Optional.empty();

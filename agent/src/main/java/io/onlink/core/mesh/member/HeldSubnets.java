@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ public final class HeldSubnets {
     private final Supplier<ReservedSubnets> reserved;
     private final Function<NodeName, List<Prefix>> lastSubnets;
 
-    /** These agents, each with its boot id, do not know reservations, and have found no free subnet. */
+    /** The map has the boot ids of older agents that do not know reservations and have found no free subnet. */
     private final Map<NodeName, Long> foundNothing = new HashMap<>();
 
     HeldSubnets(HostRegister register) {
@@ -32,7 +33,7 @@ public final class HeldSubnets {
         this.lastSubnets = register::lastSubnets;
     }
 
-    /** Answers from fixed reservations, for an agent that is still choosing its own subnet. */
+    /** Creates an instance with fixed reservations, for an agent that is still choosing its own subnet. */
     public HeldSubnets(ReservedSubnets reserved) {
         this.reserved = () -> reserved;
         this.lastSubnets = name -> List.of();
@@ -75,7 +76,7 @@ public final class HeldSubnets {
                             .filter(node.reservations()::wants)
                             .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
             if (onlyReserved.addAll(inTheWay(node, expected))) {
-                // The chooser tries the higher subnets next, so it learns of their reservations in advance.
+                // The choosing host tries higher subnets next, so it learns of their reservations in advance.
                 expected.stream()
                         .filter(one -> one.subnet().compareTo(wanted) > 0)
                         .sorted(Comparator.comparing(Held::subnet))
@@ -94,16 +95,13 @@ public final class HeldSubnets {
                 .toList();
     }
 
-    /** Returns whether the chooser wants a reserved subnet, or has had another subnet than the one that it wants. */
+    /** Returns whether a choosing host wants a reserved subnet, or another subnet than it had before. */
     public boolean objectsTo(Advertisement chooser) {
         List<Held> expected = reservedFor(chooser);
         List<Prefix> before = earlierSubnets(chooser, expected);
-        return !inTheWay(chooser, expected).isEmpty()
-                || (!before.isEmpty()
-                        && chooser.reservations()
-                                .wanted()
-                                .filter(before::contains)
-                                .isEmpty());
+        Optional<Prefix> wanted = chooser.reservations().wanted();
+        boolean wantsEarlierSubnet = wanted.isPresent() && before.contains(wanted.get());
+        return !inTheWay(chooser, expected).isEmpty() || (!before.isEmpty() && !wantsEarlierSubnet);
     }
 
     private List<Held> reservedFor(Advertisement chooser) {

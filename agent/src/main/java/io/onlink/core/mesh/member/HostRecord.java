@@ -5,15 +5,15 @@ import io.onlink.core.mesh.Advertisement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link HostRegister} has one such record for each name. Only the register and its files use the records. */
+/** The {@link HostRegister} has one such record for each host name. Only the register and its files use them. */
 final class HostRecord {
     /** The host had this name, node IP and node key in its last claim. */
     KnownNode node;
 
-    /** The mesh waits for this host whenever the host has no routes. */
+    /** The flag says that the mesh expects this host back whenever the host has no routes. */
     boolean expected;
 
-    /** The host is an alive or silent peer. */
+    /** The host has routes here, because it is an alive or silent peer. */
     boolean routed;
 
     /** Gossip hears the host's agent. */
@@ -33,10 +33,10 @@ final class HostRecord {
     @Nullable
     DeadHost death;
 
-    /** Another agent has said that the host has left, but has shown no proof. */
+    /** Another agent has reported the host's leave, but has shown no proof. */
     boolean saidToHaveLeft;
 
-    /** A host that is not expected was lost with the present mesh key at this time, as in {@link FormerHost}. */
+    /** A former host was lost at this time, in seconds since 1970. It is 0 after a leave, removal or key change. */
     long lostAt;
 
     HostRecord(KnownNode node) {

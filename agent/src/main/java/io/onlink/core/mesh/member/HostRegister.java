@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The usual mistake is a second list of lost hosts, built from the departures of each pass. Such a list misses the
  * evidence that arrives after the routes have gone. Ask the register each time instead.
  *
- * <p>The loop and the thread of the orders change the register, and any thread may read it. The wall clock only dates
- * entries for people and for monitoring.
+ * <p>The loop and the thread {@code onlink-orders} change the register, and any thread may read it. The wall clock only
+ * dates entries for people and for monitoring.
  */
 public final class HostRegister {
     /** At most this many hosts are expected. Beyond that, the host that was lost first becomes a former host. */
@@ -62,10 +62,10 @@ public final class HostRegister {
 
     /** The register reports the changes that belong in {@code onlink history} to this listener. */
     public interface Listener {
-        /** A member has another node key than in its last claim. */
+        /** Reports that a member has another node key than in its last claim. */
         default void keyChanged(KnownNode before, KnownNode now) {}
 
-        /** Another host has claimed a subnet that was reserved. */
+        /** Reports that another host has claimed a reserved subnet. */
         default void givenOut(Held subnet, NodeName taker) {}
     }
 
@@ -81,7 +81,7 @@ public final class HostRegister {
     private final InstantSource clock;
     private final Listener listener;
 
-    /** A record moves to the end when its host is lost, so the oldest losses and reservations come first. */
+    /** The map has a record for each host. A lost host moves to the end, so the oldest losses come first. */
     private final Map<NodeName, HostRecord> records;
 
     private final Map<NodeName, Cause> ended = new HashMap<>();
@@ -112,7 +112,7 @@ public final class HostRegister {
         change();
     }
 
-    /** Notes a peer that has routes. Only a peer that gossip hears can be expected again after it was forgotten. */
+    /** Notes a peer that has routes. A forgotten host is expected again only when gossip hears its agent. */
     synchronized void routed(Advertisement claim, boolean heard) {
         if (self != null && claim.name().equals(self.name())) {
             return;
@@ -193,10 +193,10 @@ public final class HostRegister {
     }
 
     /**
-     * Applies what other agents say about the leaves that happened while this agent was stopped. No route depends on it.
+     * Applies the leaves that happened while this agent was stopped, as other agents report them. No route changes.
      *
      * @param boots the boot ids of the agents that are said to have left
-     * @param trusted whether that word ends the wait for a host. Otherwise the host only does not count as dead
+     * @param trusted whether the report ends the wait for a host. Otherwise the host only does not count as dead
      */
     public synchronized void saidToHaveLeft(Set<Long> boots, boolean trusted) {
         for (HostRecord host : List.copyOf(records.values())) {
@@ -211,7 +211,7 @@ public final class HostRegister {
         }
     }
 
-    /** Carries out {@code onlink forget}. A host that gossip hears stays, and a silent host keeps its routes for now. */
+    /** Stops expecting these hosts back, unless gossip hears them. A silent host keeps its routes for now. */
     public synchronized void forget(Collection<NodeName> names) {
         for (NodeName name : names) {
             HostRecord host = records.get(name);
@@ -246,7 +246,7 @@ public final class HostRegister {
         store();
     }
 
-    /** Ends the wait for a host. The loop learns of it by {@link #takeEnded} if the host has no routes to lose. */
+    /** Stops expecting a host back. If the host has no routes to lose, {@link #takeEnded} tells the loop. */
     private void end(HostRecord host, Cause cause, long lostAt) {
         if (host.isGone()) {
             ended.put(host.node.name(), cause);
@@ -279,7 +279,7 @@ public final class HostRegister {
         return !ended.isEmpty();
     }
 
-    /** Returns the hosts without routes that were expected until now, each host once. A pass begins with this call. */
+    /** Returns the hosts without routes that the mesh has stopped expecting since the last call. */
     synchronized Map<NodeName, Cause> takeEnded() {
         if (changed && all().anyMatch(HostRecord::isGone)) {
             giveWayToSuccessors();
@@ -289,7 +289,7 @@ public final class HostRegister {
         return hosts;
     }
 
-    /** A lasting host at the node IP of a gone host has replaced that host, or is the same host under a new name. */
+    /** Stops expecting a gone host whose node IP a lasting host has, which is its replacement or its new name. */
     private void giveWayToSuccessors() {
         Set<Ipv4> ofLasting = new HashSet<>();
         Set<Ipv4> inUse = new HashSet<>();
@@ -352,7 +352,7 @@ public final class HostRegister {
         }
     }
 
-    /** Stores the records soon if they have changed. The loop calls it after each pass. */
+    /** Stores the records soon if they have changed. The loop calls this method after each pass. */
     public synchronized void storeChanges() {
         if (changed || deaths.size() != dead().size()) {
             store();
@@ -383,7 +383,7 @@ public final class HostRegister {
         return host != null && host.saidToHaveLeft;
     }
 
-    /** Returns the expected hosts that have no routes, by name. */
+    /** Returns the hosts that have no routes and are expected back, sorted by name. */
     public synchronized List<KnownNode> gone() {
         return all().filter(HostRecord::isGone)
                 .map(host -> host.node)
@@ -416,7 +416,7 @@ public final class HostRegister {
         return new Entry(host.node, host.routed ? host.claim : null, host.heard);
     }
 
-    /** Returns the former hosts in the order of their loss. */
+    /** Returns the hosts that have no routes and are not expected back, beginning with the earliest loss. */
     public synchronized List<FormerHost> former() {
         return all().filter(HostRecord::isFormer)
                 .map(host -> new FormerHost(host.node, host.lostAt))

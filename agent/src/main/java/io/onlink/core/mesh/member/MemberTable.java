@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
 public final class MemberTable {
-    /** Gossip has this long to hear the cached peers before their hosts are asked, and a second for each thousand. */
+    /** Stored peers are probed if gossip has not heard them this long after the start, plus 1 s per 1,000 peers. */
     static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** With fewer peers than this, silence is enough to remove a peer, because no other peer may be left to hear. */
+    /** With fewer peers than this, the host never counts as isolated, because all its peers may really have died. */
     static final int FEW = 3;
 
     /**
@@ -63,7 +63,7 @@ public final class MemberTable {
             return Optional.empty();
         }
 
-        /** Returns how the peer's host can be asked after the loss of its routes, or nothing if there is no way. */
+        /** Returns how the peer's host can be probed after the loss of its routes, or nothing if there is no way. */
         default Optional<Absence> absence(NodeName name) {
             return Optional.empty();
         }
@@ -74,7 +74,7 @@ public final class MemberTable {
         }
     }
 
-    /** A peer has entered a state, or stays silent for another reason than before. */
+    /** A change says that a peer has entered a state, or stays silent for another reason than before. */
     public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
 
     private final Policy policy;
@@ -85,7 +85,7 @@ public final class MemberTable {
     private final HeldSubnets subnets;
     private final HostRegister register;
 
-    /** The map has the alive, silent and absent peers. Gossip reports them by name, and that order saves sorting. */
+    /** The map has the alive, silent and absent peers. It keeps gossip's order by name, which saves sorting. */
     private final Map<NodeName, PeerRecord> records = new LinkedHashMap<>();
 
     private final QuestionQueue<Silent> silent = new QuestionQueue<>();
@@ -98,7 +98,7 @@ public final class MemberTable {
     private @Nullable NodeName lastAnswerOf;
     private int left;
 
-    /** The last question found this host isolated, and no peer has been heard since. Questions are rarer then. */
+    /** The last liveness probe found this host isolated, and no peer has been heard since. Probes are rarer then. */
     private boolean alone;
 
     public MemberTable(Policy policy, KeyProofs proofs, HostRegister register, Evidence evidence) {
@@ -143,8 +143,8 @@ public final class MemberTable {
     }
 
     /**
-     * Starts with the peers that the agent has stored before its restart. They stay until they are heard or asked, and
-     * for {@code maxAge} at most if neither is possible.
+     * Starts with the peers that the agent has stored before its restart. These peers keep their routes until gossip
+     * hears them or a liveness probe decides, and for {@code maxAge} at most if neither happens.
      */
     public void restore(Collection<Advertisement> peers, Duration maxAge, long now) {
         cachedUntil = now + maxAge.toNanos();
@@ -233,7 +233,7 @@ public final class MemberTable {
         drop(peer, why);
     }
 
-    /** Makes a silent peer absent. Returns false if its host cannot be asked, or may have only a deleted mesh key. */
+    /** Makes a silent peer absent. Returns false if its host cannot be probed, or may have only a deleted key. */
     private boolean beginAbsence(Silent peer, Departure why, long now) {
         if (absent.size() >= Absence.MAX_PEERS
                 || proofs.unprovenSince(peer.claim).isPresent()) {
@@ -254,7 +254,7 @@ public final class MemberTable {
     }
 
     /**
-     * Applies the result of a question to a peer's host. A result is ignored if the peer's agent has restarted since.
+     * Applies the result of a liveness probe of a peer's host, unless the peer's agent has restarted since the probe.
      *
      * @return whether a route or the status may have to change
      */
@@ -315,14 +315,14 @@ public final class MemberTable {
         return silence;
     }
 
-    /** Ends the open question to the peer's host. Returns why the routes stay, or nothing if the host seems dead. */
+    /** Ends the pending probe of the peer's host. Returns why the routes stay, or nothing if the host seems dead. */
     private Optional<Silence> closeQuestion(Silent peer, Reachability answer) {
         boolean othersAnswer = lastAnswerAt.isPresent()
                 && !peer.name().equals(lastAnswerOf)
                 && lastAnswerAt.getAsLong() - peer.askedAt.orElseThrow() >= 0;
         peer.askedAt = OptionalLong.empty();
         Optional<Silence> found = Silence.after(answer, !keepsRoutesAlone() || othersAnswer);
-        // A failed question does not slow the next questions while gossip holds peers alive.
+        // A probe that could not be sent does not slow the next probes while gossip hears some peers.
         alone = found.equals(Optional.of(Silence.ISOLATED))
                 && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         return found;
@@ -374,7 +374,7 @@ public final class MemberTable {
         return peer.hasRouteForQuestion() != hadRoute;
     }
 
-    /** Stops asking an absent peer that can no longer return without its agent. Returns whether it has stopped. */
+    /** Stops probing an absent peer that can no longer return without its agent. Returns whether probing ended. */
     private boolean endAbsenceIfDue(Absent peer, Set<Ipv4> takenNodeIps, long now) {
         if (now - peer.until >= 0) {
             drop(peer, Event.TIME_IS_UP);
@@ -386,7 +386,7 @@ public final class MemberTable {
         return !records.containsKey(peer.name());
     }
 
-    /** Gives up the cached peers that were out of reach for too long, and the absent peers that cannot return. */
+    /** Drops the stored peers that have not answered since the start, and the absent peers that cannot return. */
     public void expire(long now) {
         register.takeEnded().forEach((name, cause) -> {
             departures.put(name, new Departure(cause, now));
@@ -403,7 +403,7 @@ public final class MemberTable {
         }
     }
 
-    /** Stops asking each absent peer whose subnet, or a part of it, now belongs to one of these peers. */
+    /** Stops probing each absent peer whose subnet, or a part of it, now belongs to one of these peers. */
     public void giveWayTo(List<Peer> owners) {
         if (absent.size() > 0) {
             OwnedSubnets owned = new OwnedSubnets(owners);
@@ -461,17 +461,17 @@ public final class MemberTable {
         return subnets.objectsTo(chooser);
     }
 
-    /** Returns the silent peers whose hosts must be asked now. The caller passes each result to {@link #answered}. */
+    /** Returns the silent peers whose hosts must be probed now. Each result must go to {@link #answered}. */
     public List<Advertisement> due(long now) {
         return silent.due(peer -> alone && peer.silence == Silence.ISOLATED, now);
     }
 
-    /** Returns the absent peers whose hosts must be asked now. The {@link #absentAddresses} need their routes first. */
+    /** Returns the absent peers whose hosts must be probed now. The {@link #absentAddresses} need routes first. */
     public List<Advertisement> dueAbsent(long now) {
         return absent.due(peer -> true, now);
     }
 
-    /** Returns the nanoseconds until the next question to the host of a silent or absent peer. */
+    /** Returns the nanoseconds until the next liveness probe of a silent or absent peer. */
     public OptionalLong untilDue(long now) {
         return LongStream.concat(silent.waits(now), absent.waits(now)).min();
     }
@@ -488,7 +488,10 @@ public final class MemberTable {
                 .min();
     }
 
-    /** An autoscaler may end all short-lived peers at once, so their silence alone is no sign of isolation. */
+    /**
+     * Returns whether routes stay while no peer is heard. If all peers are short-lived, their silence is no sign of
+     * isolation, because an autoscaler may end them all at once.
+     */
     private boolean keepsRoutesAlone() {
         return policy.keepWhenIsolated()
                 && routedCount() >= FEW
@@ -583,7 +586,7 @@ public final class MemberTable {
         return claims;
     }
 
-    /** Returns a claim with its rank as a LAN's gateway: its advertised seniority, or the last rank if it yields. */
+    /** Returns the claim with its rank among a LAN's gateways. A gateway that has not answered ranks last. */
     public Advertisement advertised(Advertisement claim) {
         PeerRecord peer = routed(claim.name());
         if (peer == null || peer.claim.boot() != claim.boot()) {
@@ -610,7 +613,7 @@ public final class MemberTable {
         return absent.peers().map(peer -> peer.claim).toList();
     }
 
-    /** Returns the absent peers that are asked through the tunnel. Each has only its tunnel addresses as subnets. */
+    /** Returns the absent peers that are probed through the tunnel, with only their tunnel addresses as subnets. */
     public List<Peer> absentAddresses() {
         return absent.peers()
                 .filter(Absent::hasRouteForQuestion)

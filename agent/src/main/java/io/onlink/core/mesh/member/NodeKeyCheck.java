@@ -28,22 +28,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between gossip and the {@link MemberTable}, and lets no member speak for a known node that has a node key. docs/internals/trust.md has
- * the rules. Owned by the agent's thread; times are in nanoseconds of a monotonic clock.
+ * This check filters gossip for the {@link MemberTable}, so that no member can speak for a known host that has a node
+ * key. docs/internals/trust.md has the rules. Only the loop's thread uses this class. Times are nanoseconds of a
+ * monotonic clock.
  */
 public final class NodeKeyCheck {
-    /** Between two requests to confirm the same claim. Each takes a second. */
+    /** This time passes between two requests to confirm the same claim. A confirmation takes a second or more. */
     static final Duration RETRY = Duration.ofSeconds(2);
 
-    /** A claim is reported when it has been doubted for this time. Gossip has lost a former run by then. */
+    /** A claim is reported after it was refused for this long. Gossip has dropped a restarted agent by then. */
     static final Duration QUIET = Duration.ofSeconds(10);
 
-    /** How long after a rotation new names need a confirmation. Gossip has lost the hosts with the old key by then. */
+    /** For this long after a key rotation, new hosts must prove the new key. Gossip drops old-key hosts by then. */
     static final Duration AFTER_ROTATION = Duration.ofMinutes(1);
 
-    /** The maximum number of signatures and of requests to confirm in one call. The other claims wait for the next one. */
+    /** One call of {@link #filter} verifies at most this many signatures. The other claims wait for a later call. */
     static final int MAX_SIGNATURES = 1000;
 
+    /** One call of {@link #filter} asks at most this many hosts to confirm their claims. */
     static final int MAX_QUESTIONS = 20;
 
     private final MemberTable members;
@@ -51,7 +53,7 @@ public final class NodeKeyCheck {
     private final Exclusions exclusions;
     private final BiConsumer<Advertisement, Advertisement> confirm;
 
-    /** By boot id. */
+    /** The map has the claims that are not accepted yet, by the boot ids of their agents. */
     private Map<Long, Doubt> doubts = Map.of();
 
     private IdentityHashMap<Advertisement, Boolean> signatures = new IdentityHashMap<>();
@@ -65,7 +67,7 @@ public final class NodeKeyCheck {
 
     private record Question(Advertisement claim, Advertisement known, Doubt doubt) {}
 
-    /** {@code confirm} is {@code Membership.confirm}. */
+    /** Creates the check. {@code confirm} gets a new claim and the known claim, and asks the host to confirm. */
     public NodeKeyCheck(
             MemberTable members,
             ClaimPolicy rules,
@@ -78,21 +80,24 @@ public final class NodeKeyCheck {
     }
 
     /**
-     * The part of a snapshot that counts. Also takes excluded hosts out of the table.
+     * Returns the authentic part of gossip's list of members. It also ends the routes of hosts that were removed, or
+     * left out of a key rotation.
      *
-     * @param confirmed claims that their address has confirmed since the last call
+     * @param confirmed the claims that the agents at their addresses have confirmed since the last call
      */
     public MembershipSnapshot filter(MembershipSnapshot heard, Collection<Advertisement> confirmed, long now) {
         if (exclusions.hasNews()) {
             exclude(now);
         }
-        kept = kept.filter(any -> now - keptUntil < 0);
+        if (now - keptUntil >= 0) {
+            kept = Optional.empty();
+        }
         Pass pass = new Pass(heard, confirmed, now);
         heard.alive().forEach(pass::judge);
         pass.addPreferred();
         pass.ask();
         exclusions.heard(pass.removed);
-        // The run before a confirmed one may have a higher generation.
+        // A confirmed claim displaces all others at its node IP, even an older claim with a higher generation.
         for (Advertisement winner : pass.winners) {
             pass.alive.removeIf(run -> run.nodeIp().equals(winner.nodeIp()) && run.boot() != winner.boot());
         }
@@ -132,27 +137,27 @@ public final class NodeKeyCheck {
         return left;
     }
 
-    /** When {@link #filter} has to see the last snapshot again. */
+    /** Returns when {@link #filter} has to check the last list of members again, or nothing if no claim waits. */
     public OptionalLong dueAt(long now) {
         return exclusions.hasNews() ? OptionalLong.of(now) : dueAt;
     }
 
-    /** The claims that have not counted for some time. */
+    /** Returns the claims that this check has refused for at least {@link #QUIET}, each with the reason. */
     public List<Rejection> rejections() {
         return rejections;
     }
 
-    /** The hosts that get no routes until they show the key of the last rotation, or until {@link #AFTER_ROTATION} is over. */
+    /** Returns the hosts that get no routes until they prove the new mesh key, or {@link #AFTER_ROTATION} ends. */
     public List<NodeName> unconfirmed() {
         return unconfirmed;
     }
 
-    /** One call of {@link #filter}. */
+    /** A pass checks the claims in one list of members, and collects the results for {@link #filter}. */
     private final class Pass {
         final List<Advertisement> alive = new ArrayList<>();
         final List<Advertisement> winners = new ArrayList<>();
 
-        /** Known claims beside which a weaker one has passed. */
+        /** These known claims must stay in the result, because a weaker claim to the same name has passed. */
         final Set<Advertisement> preferred = new HashSet<>();
 
         final List<Advertisement> removed = new ArrayList<>();
@@ -162,7 +167,7 @@ public final class NodeKeyCheck {
         final List<Rejection> rejected = new ArrayList<>();
         final Set<NodeName> waiting = new TreeSet<>();
 
-        /** Whether several claims have the same new name. The table then chooses one, and the others have to be judged by it. */
+        /** Several claims have the same new name. The table picks one claim, and a later call checks the others. */
         boolean undecided;
 
         private final MembershipSnapshot heard;
@@ -184,7 +189,8 @@ public final class NodeKeyCheck {
             if (known != null && isSame(claim, known)) {
                 alive.add(claim);
                 return;
-            } else if (exclusions.isRemoved(claim)) {
+            }
+            if (exclusions.isRemoved(claim)) {
                 removed.add(claim);
                 return;
             }
@@ -198,7 +204,7 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** A member can overwrite the record of a known run, and must not get the weaker claim into the table that way. */
+        /** Restores known claims that a member has overwritten in gossip, so that no weaker claim wins. */
         void addPreferred() {
             if (!preferred.isEmpty()) {
                 Set<List<?>> passed = alive.stream()
@@ -210,7 +216,7 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Those that have waited longest go first. */
+        /** Sends the requests to confirm claims, beginning with the claims that have waited longest. */
         void ask() {
             questions.sort(Comparator.comparingLong(question -> question.doubt.askAt - now));
             for (Question question : questions.subList(0, Math.min(questions.size(), MAX_QUESTIONS))) {
@@ -219,8 +225,8 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** The table keeps the seniority of a node that restarts without one. */
-        @SuppressWarnings("ReferenceEquality") // most claims are the table's own objects
+        /** Returns whether the claims are equal. A claim without seniority counts as having the known seniority. */
+        @SuppressWarnings("ReferenceEquality") // Most claims are the table's own objects.
         private boolean isSame(Advertisement claim, Advertisement known) {
             return claim == known
                     || known.equals(
@@ -231,14 +237,17 @@ public final class NodeKeyCheck {
             return claim.key().equals(known.key()) && claim.run().follows(known.run()) && isSigned(claim);
         }
 
-        /** A node IP belongs to the node key that is known there. Its later and earlier runs may use the address; any other claim must take it over. */
+        /**
+         * Returns whether the claim may use its node IP. That address belongs to the node key that is known there, also
+         * across restarts of the agent. Any other claim has to take the address over.
+         */
         private boolean mayUseAddress(Advertisement claim, @Nullable Advertisement named) {
             Advertisement known = named != null && named.nodeIp().equals(claim.nodeIp()) ? named : at(claim.nodeIp());
             if (known == null || known.key().isEmpty() || isSuccessor(claim, known)) {
                 return true;
             }
             if (isEarlierRun(claim, known)) {
-                // The table prefers the later run, and has to know this one if that leaves.
+                // The table prefers the later claim, but needs the earlier claim if the later agent leaves.
                 if (isHeard(known)) {
                     preferred.add(known);
                 }
@@ -256,7 +265,7 @@ public final class NodeKeyCheck {
                     && isSigned(claim);
         }
 
-        /** Replaces the known node, once the agent at its address has confirmed the claim. Returns whether it did. */
+        /** Returns whether the claim replaces the known host, which needs a confirmation from the host's address. */
         private boolean takeOver(Advertisement claim, Advertisement known) {
             boolean sameName = claim.name().equals(known.name());
             if (sameName && rules.namesKey(known) && !rules.namesKey(claim)) {
@@ -278,7 +287,7 @@ public final class NodeKeyCheck {
             return replaces;
         }
 
-        /** Whether the known node with the claim's name, if that is at another address, allows it. */
+        /** Returns whether the claim may use its name, which a known host at another address may hold. */
         private boolean mayUseName(Advertisement claim, @Nullable Advertisement known) {
             if (known == null
                     || known.nodeIp().equals(claim.nodeIp())
@@ -292,7 +301,7 @@ public final class NodeKeyCheck {
             if (isHeard(known)
                     && claim.boot() != known.boot()
                     && !known.subnets().isEmpty()) {
-                // It is reported as a duplicate name, and cannot win.
+                // Without its subnets and seniority, the claim cannot win, and is reported as a duplicate name.
                 alive.add(claim.withoutRights());
                 preferred.add(known);
             } else if (claim.key().equals(known.key()) && isSigned(claim)) {
@@ -303,7 +312,10 @@ public final class NodeKeyCheck {
             return false;
         }
 
-        /** Whether the agent at the claim's address has confirmed the claim. If not, the claim is doubted, and that agent is asked. */
+        /**
+         * Returns whether the agent at the claim's address has confirmed the claim. If not, the claim is held back, and
+         * that agent is asked, unless a host behind shared NAT would replace a claim or be replaced.
+         */
         private boolean confirmOrAsk(Advertisement claim, Advertisement known, String reason) {
             if (!claim.equals(known) && (claim.hasPlaceholder() || known.hasPlaceholder())) {
                 doubt(
@@ -328,7 +340,7 @@ public final class NodeKeyCheck {
             return false;
         }
 
-        /** If the claim has replaced the known one in gossip, that still counts. */
+        /** Holds a claim back. If that claim has overwritten the known claim in gossip, the known claim stays. */
         private Doubt doubt(Advertisement claim, @Nullable Advertisement known, String reason) {
             Doubt doubt = doubts.getOrDefault(claim.boot(), new Doubt(now, now));
             doubted.put(claim.boot(), doubt);
@@ -362,7 +374,7 @@ public final class NodeKeyCheck {
             return runs.contains(run.boot());
         }
 
-        /** The known node at an address; of several, the one with the oldest claim. */
+        /** Returns the known host with this node IP, or null. Among several hosts, the oldest claim wins. */
         private @Nullable Advertisement at(Ipv4 nodeIp) {
             if (byAddress == null) {
                 byAddress = members.peers().stream()

@@ -30,7 +30,7 @@ abstract sealed class PeerRecord {
         }
     }
 
-    /** Gossip does not hear the agent of such a peer, so this agent asks the peer's kernel for a sign of life. */
+    /** Gossip does not hear the agent of such a peer, so this agent probes the peer's kernel for a sign of life. */
     abstract static sealed class Unheard extends PeerRecord {
         /** Gossip lost the peer's agent at this time. */
         final long silentSince;
@@ -41,7 +41,7 @@ abstract sealed class PeerRecord {
         /** The peer's host has answered through the tunnel since gossip lost its agent. */
         boolean reached;
 
-        /** The peer's host is asked again at this time. */
+        /** The peer's host is probed again at this time. */
         long askAt;
 
         private Unheard(Advertisement claim, PeerState state, long silentSince, long askAt) {
@@ -50,15 +50,15 @@ abstract sealed class PeerRecord {
             this.askAt = askAt;
         }
 
-        /** Returns when the next question to the peer's host is due. */
+        /** Returns when the next liveness probe of the peer's host is due. */
         long nextQuestion() {
             return askAt;
         }
 
-        /** Orders the hosts whose questions are due. The host with the lowest rank is asked first. */
+        /** Returns the host's rank among the hosts whose liveness probes are due. The lowest rank is probed first. */
         abstract long rank(long now);
 
-        /** Notes a question, and returns the claim to ask. A claim without subnets is asked on the underlay only. */
+        /** Notes a probe, and returns the claim to probe. A claim without subnets is probed only on the underlay. */
         abstract Advertisement ask(long turn, long now);
     }
 
@@ -70,7 +70,7 @@ abstract sealed class PeerRecord {
         /** The peer's host was last known to answer at this time. */
         long answeredAt;
 
-        /** A question that has no result yet was sent at this time. */
+        /** The liveness probe that has no result yet was sent at this time. */
         OptionalLong askedAt = OptionalLong.empty();
 
         /** The peer offers a LAN that a standby gateway should take, because its host has not answered in time. */
@@ -82,7 +82,7 @@ abstract sealed class PeerRecord {
         /** The peer was without routes for a while, so another host may have taken its subnet. */
         private boolean wasAbsent;
 
-        /** Questions are numbered, and this is the number of the last one. A host with 0 goes before all others. */
+        /** This is the serial number of the host's last probe. A host with 0 is probed before all others. */
         private long turn;
 
         Silent(Advertisement claim, long now) {
@@ -126,7 +126,7 @@ abstract sealed class PeerRecord {
     static final class Absent extends Unheard {
         final Absence absence;
 
-        /** The questions end at this time, and the peer is gone. */
+        /** The liveness probes end at this time, and the peer then counts as gone. */
         final long until;
 
         /** A machine has answered at the peer's node IP since this time, but not through the tunnel. */
@@ -147,7 +147,7 @@ abstract sealed class PeerRecord {
             urgent = true;
         }
 
-        /** Returns whether the peer needs a route to its tunnel address, for a question through the tunnel. */
+        /** Returns whether the peer needs a route to its tunnel address, for a probe through the tunnel. */
         boolean hasRouteForQuestion() {
             return reached || absence.keepsRoute() || onUnderlaySince.isPresent();
         }

@@ -1,12 +1,12 @@
 package io.onlink.core.mesh.member;
 
 /**
- * The states of a peer. {@link MemberTable} changes them.
+ * A peer is in one of these states, which the {@link MemberTable} changes.
  *
- * <p>The end of an agent is not the end of its host: the kernel goes on forwarding. So a peer that gossip no longer hears is only
- * silent, and this agent asks the peer's kernel for a sign of life. {@link Silence} has the last answer. A peer whose kernel does not
- * answer loses its routes. It is absent for ten minutes, in which an answer through the tunnel brings the routes back. After that it
- * is gone, and only its agent can bring it back.
+ * <p>The end of an agent is not the end of its host: the kernel goes on forwarding. So a peer that gossip no longer
+ * hears is only silent, and this agent asks the peer's kernel for a sign of life. {@link Silence} has the last answer.
+ * A peer whose kernel does not answer loses its routes. The peer is absent for ten minutes, in which an answer through
+ * the tunnel brings the routes back. After that the peer is gone, and only its agent can bring it back.
  *
  * <pre>
  *         agent unheard            no answer            ten minutes          forget
@@ -35,7 +35,8 @@ package io.onlink.core.mesh.member;
  * a short-lived peer loses its routes              FORMER             removed
  * </pre>
  *
- * <p>The peers of the previous run start as silent. A peer that cannot be asked any more is gone at once; see {@link Absence}.
+ * <p>After a restart of this agent, its stored peers start as silent. A peer whose kernel cannot be asked without
+ * routes is gone at once. {@link Absence} says how an absent peer is asked.
  */
 public enum PeerState {
     ALIVE,
@@ -48,10 +49,10 @@ public enum PeerState {
         return this == ALIVE || this == SILENT;
     }
 
-    /** Why a peer enters a state: a {@link Departure} ends its routes, and a {@link Silence} keeps them. */
+    /** A reason says why a peer enters a state. A {@link Departure} ends routes, and a {@link Silence} keeps them. */
     public sealed interface Reason permits Departure, Silence, Event {}
 
-    /** The other reasons. */
+    /** These events change a peer's state without being a departure or the reason for a silence. */
     enum Event implements Reason {
         HEARD,
         TIME_IS_UP,

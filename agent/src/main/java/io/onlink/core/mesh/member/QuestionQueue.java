@@ -13,22 +13,22 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The queue has the peers in one state, and lets their hosts be asked for a sign of life in turns and at a limited
- * rate. Times are nanoseconds of a monotonic clock.
+ * The queue has either the silent or the absent peers, and schedules the liveness probes of their hosts in turns and at
+ * a limited rate. Times are nanoseconds of a monotonic clock.
  */
 final class QuestionQueue<P extends PeerRecord.Unheard> {
-    /** At most this many hosts are asked in a round. Each question opens about 17 sockets, which delays gossip. */
+    /** At most this many hosts are probed in a round. Each probe opens about 17 sockets, which delays gossip. */
     static final int MAX_ASKED = 100;
 
-    /** A round has only this many questions if the hosts are absent, or if this host seems to be isolated. */
+    /** A round has only this many probes if the hosts are absent, or if this host seems to be isolated. */
     static final int MAX_ASKED_ALONE = 3;
 
     static final Duration ROUND = Duration.ofMillis(625);
 
-    /** The questions so far have used up the rate until this time, which may be up to one round ahead. */
+    /** The probes so far have used up the rate limit until this time, which may be up to one round ahead. */
     private OptionalLong usedUntil = OptionalLong.empty();
 
-    /** Some questions are due, and wait because the rate is used up. */
+    /** Some probes are due, and wait for the rate limit. */
     private boolean waiting;
 
     private final Set<P> peers = new LinkedHashSet<>();
@@ -50,7 +50,7 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
         return peers.size();
     }
 
-    /** Returns the hosts to ask now. {@code alone} selects the hosts that count against the lower rate. */
+    /** Returns the hosts to probe now. {@code alone} selects the hosts that count against the lower rate limit. */
     List<Advertisement> due(Predicate<P> alone, long now) {
         List<P> due = peers().filter(peer -> dueAt(peer) - now <= 0)
                 .sorted(Comparator.comparingLong(peer -> peer.rank(now)))
@@ -71,7 +71,7 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
         return asked;
     }
 
-    /** Returns for each host how long it is until its next question. */
+    /** Returns for each host the nanoseconds until its next liveness probe. */
     LongStream waits(long now) {
         return peers().mapToLong(peer -> Math.max(0, dueAt(peer) - now));
     }

@@ -17,7 +17,7 @@ import java.util.Set;
 public record ReservedSubnets(List<Reserved> oldestFirst) {
     /** A reservation has one subnet, and the name and the last node IP of its host. */
     public record Reserved(NodeName owner, Ipv4 nodeIp, Prefix subnet) {
-        /** Reads a line of the state file {@code reserved}; throws {@link IllegalArgumentException} if it is damaged. */
+        /** Parses a line of the file {@code reserved}, or throws {@link IllegalArgumentException}. */
         public static Reserved parse(String line) {
             String[] words = line.split(" ", 4);
             if (words.length != 3) {
