@@ -48,14 +48,14 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     private volatile @Nullable Messenger gossip;
     private volatile boolean complete;
 
-    // Only the thread of the orders uses the next two fields. It creates them, so that they do not delay the start.
+    // Only the thread onlink-orders uses parts and coordinator. It creates both, so that they do not delay the start.
     private Coordinator.@Nullable Parts parts;
     private @Nullable Coordinator coordinator;
 
     /**
-     * Orders reach the agent's loop through these parts.
+     * Key rotations and removals reach the agent's loop through these parts.
      *
-     * @param passSoon asks for a pass
+     * @param passSoon asks the loop for a reconcile pass
      * @param leave makes this host leave the mesh
      */
     public record Loop(Runnable passSoon, Runnable leave, HostRegister register, Exclusions exclusions) {}
@@ -126,7 +126,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         return self.authority().isPresent();
     }
 
-    /** Starts a command on the thread of the orders, and returns its growing output. Any thread may call it. */
+    /** Starts a command on this subsystem's thread, and returns its growing output. Any thread may call it. */
     public Transcript run(BiConsumer<Coordinator, Transcript> command) {
         Transcript out = new Transcript();
         thread.execute(() -> {
@@ -172,7 +172,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         return System.nanoTime();
     }
 
-    /** Deletes the stored orders of {@code onlink forget}, because this host may join another mesh next. */
+    /** Deletes the stored results of {@code onlink forget}, because this host may join another mesh next. */
     @Override
     public void leave(boolean clean) {
         stop();

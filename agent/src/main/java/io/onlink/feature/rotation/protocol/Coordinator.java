@@ -23,17 +23,20 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The commands {@code onlink key list}, {@code key rotate}, {@code remove} and {@code forget}, in the agent of the host that runs them. */
+/**
+ * The coordinator carries out {@code onlink key list}, {@code key rotate}, {@code remove} and {@code forget} in the
+ * agent of the host where the user runs them. It sends signed requests, called orders, to the other hosts.
+ */
 public final class Coordinator {
-    /** So many hosts tell a new one of the removals, on average. */
+    /** On average, this many members tell a joining host which hosts were removed or forgotten. */
     private static final int WITNESSES = 8;
 
-    /** A host that has just started does not know the sender at once. */
+    /** Messages to a joining host are repeated for this long, because that host does not know the sender at once. */
     private static final Duration SPREAD = Duration.ofSeconds(10);
 
     private static final String STEPS =
-            "Run 'onlink set accept-keys=true', and the line that it prints; not where Kubernetes or another tool writes the key file."
-                    + " Or change the key by hand:\n"
+            "Run 'onlink set accept-keys=true', and the line that it prints; not where Kubernetes or another tool"
+                    + " writes the key file. Or change the key by hand:\n"
                     + "  1. Add the output of 'onlink keygen' as the last line of the key file on every host.\n"
                     + "  2. Move it to the first line on every host.\n"
                     + "  3. Delete the other lines on every host.";
@@ -41,20 +44,20 @@ public final class Coordinator {
     private final Parts parts;
     private final RandomGenerator random;
 
-    /** The removed runs that had their chance to be told. */
+    /** These boot ids belong to removed hosts that this agent has already considered telling of their removal. */
     private Set<Long> told = Set.of();
 
-    /** @param seconds the time since 1970, for display */
+    /** All commands share these parts. {@code seconds} gives the time since 1970, which is only displayed. */
     public record Parts(Self self, KeyStore store, Hosts hosts, Recipient own, Orders orders, LongSupplier seconds) {}
 
-    /** What follows a removal. */
+    /** After a removal, the mesh key is kept, rotated, or rotated even if some hosts cannot take part. */
     public enum Then {
         KEEP,
         ROTATE,
         FORCE
     }
 
-    /** Outside of tests, the generator must be a secure one. */
+    /** Creates the coordinator. Outside of tests, {@code random} must be secure, because it generates mesh keys. */
     public Coordinator(Parts parts, RandomGenerator random) {
         this.parts = parts;
         this.random = random;
@@ -79,7 +82,7 @@ public final class Coordinator {
         return hosts.stream().filter(host -> host.obstacle().isEmpty()).toList();
     }
 
-    /** Ends with a plan for {@link #rotate}, unless the rotation is refused. */
+    /** Plans a key rotation, and leaves the plan in {@code out} for {@link #rotate}, unless it is refused. */
     public void plan(boolean force, Transcript out) {
         if (!parts.store.keyring().secret()) {
             out.fail("this mesh has no key, because 'insecure' is set");
@@ -90,7 +93,7 @@ public final class Coordinator {
         }
     }
 
-    /** Carries out the plan with which {@code planned} has ended. {@code approval} is as in {@link Removal}. */
+    /** Rotates the key by the plan in {@code planned}. {@code approval} is the authority's signature, or "-". */
     public void rotate(Transcript planned, String approval, Transcript out) {
         planned.takePlan()
                 .ifPresentOrElse(
@@ -99,12 +102,12 @@ public final class Coordinator {
                         () -> out.fail("the agent no longer has the plan; run the command again"));
     }
 
-    /** Ends with the hosts for {@link #forget}, if any is gone. */
+    /** Lists the hosts that are gone, and leaves the list in {@code out} for {@link #forget}. */
     public void listGone(Transcript out) {
         new Forget(parts, out).list();
     }
 
-    /** Forgets the hosts with which {@code listed} has ended. {@code approval} is as in {@link Forgetting}. */
+    /** Forgets the hosts that {@code listed} names. {@code approval} is the authority's signature, or "-". */
     public void forget(Transcript listed, String approval, Transcript out) {
         listed.forgetting()
                 .ifPresentOrElse(
@@ -112,7 +115,7 @@ public final class Coordinator {
                         () -> out.fail("the agent no longer has the list; run the command again"));
     }
 
-    /** Ends with the statement that the authority signs for {@link #remove}. */
+    /** Writes to {@code out} the statement that the authority must sign for the removal of this host. */
     public void describe(NodeName name, Transcript out) {
         target(name, out).ifPresent(host -> out.propose(Removal.statement(host.node())));
     }
@@ -122,16 +125,7 @@ public final class Coordinator {
             out.fail(name + " is this host; run the command on another one. To leave with the key: onlink reset");
             return Optional.empty();
         }
-        Optional<Host> found = parts.hosts
-                .find(name)
-                .or(() -> parts.hosts.refused().stream()
-                        .filter(host -> host.name().equals(name))
-                        .findFirst())
-                .or(() -> parts.hosts.findFormer(name))
-                .or(() -> parts.hosts.exclusions.removals().stream()
-                        .filter(removal -> removal.node().name().equals(name))
-                        .reduce((older, newer) -> newer)
-                        .map(removal -> new Host(removal.node(), Host.State.SILENT, 0)));
+        Optional<Host> found = findAnywhere(name);
         if (found.isEmpty()) {
             String similar = Suggestions.suggest(
                     name.text(),
@@ -143,13 +137,35 @@ public final class Coordinator {
         return found;
     }
 
-    /** Unless the key stays, it ends with a plan for {@link #rotate}. */
+    /** Looks for a host among the members, the refused hosts, the former hosts and the removals, in that order. */
+    private Optional<Host> findAnywhere(NodeName name) {
+        Optional<Host> member = parts.hosts.find(name);
+        if (member.isPresent()) {
+            return member;
+        }
+        for (Host refused : parts.hosts.refused()) {
+            if (refused.name().equals(name)) {
+                return Optional.of(refused);
+            }
+        }
+        Optional<Host> former = parts.hosts.findFormer(name);
+        if (former.isPresent()) {
+            return former;
+        }
+        return parts.hosts.exclusions.removals().stream()
+                .filter(removal -> removal.node().name().equals(name))
+                .reduce((older, newer) -> newer)
+                .map(removal -> new Host(removal.node(), Host.State.SILENT, 0));
+    }
+
+    /** Removes a host on all members. Unless the mesh key stays, {@code out} gets a plan for {@link #rotate}. */
     public void remove(NodeName name, String approval, Then then, Transcript out) {
-        Host target = target(name, out).orElse(null);
-        if (target == null) {
+        Optional<Host> found = target(name, out);
+        if (found.isEmpty()) {
             return;
         }
-        // A host that appears from now on may be the removed one.
+        Host target = found.get();
+        // The list of members is fixed now, because a host that appears later may be the removed host.
         List<Host> others = parts.hosts.all().stream()
                 .filter(host -> !host.name().equals(name))
                 .toList();
@@ -178,7 +194,10 @@ public final class Coordinator {
         });
     }
 
-    /** Tells all members of a removal that the authority has made from its own list. Afterwards, {@link #remove} knows the name. */
+    /**
+     * Tells all members of a removal that the authority has made from its own list of grants. Afterwards, {@link
+     * #remove} knows the host's name.
+     */
     public void revoke(Removal removal, Transcript out) {
         if (removal.node().name().equals(parts.self.name())) {
             var unused = target(parts.self.name(), out);
@@ -196,9 +215,11 @@ public final class Coordinator {
 
     private static void report(NodeName name, List<Host> others, Map<NodeName, Receipt> receipts, Transcript out) {
         NavigableMap<NodeName, String> missed = new TreeMap<>();
-        others.forEach(host -> host.obstacle()
-                .or(() -> Planning.refusal(receipts, host))
-                .ifPresent(reason -> missed.put(host.name(), reason)));
+        for (Host host : others) {
+            Optional<String> obstacle = host.obstacle();
+            Optional<String> reason = obstacle.isPresent() ? obstacle : Planning.refusal(receipts, host);
+            reason.ifPresent(text -> missed.put(host.name(), text));
+        }
         out.say("Removed " + name + " on " + (others.size() + 1 - missed.size()) + " of " + (others.size() + 1)
                 + " hosts.");
         if (!missed.isEmpty()) {
@@ -231,7 +252,7 @@ public final class Coordinator {
         }
     }
 
-    /** Removed hosts are told too. */
+    /** Sends the list of removals to the hosts that have arrived, and to removed hosts that gossip still hears. */
     private void spreadRemovals(List<Host> arrived, int meshSize) {
         List<Removal> removals = parts.hosts.exclusions.removals();
         if (removals.isEmpty()) {

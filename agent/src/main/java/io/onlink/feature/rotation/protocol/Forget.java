@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The command {@code onlink forget}: finds the hosts that are gone, and makes all members drop them. */
+/** This class implements {@code onlink forget}: it finds the gone hosts, and makes all members drop them. */
 final class Forget {
     private final Coordinator.Parts parts;
     private final Transcript out;
@@ -25,7 +25,10 @@ final class Forget {
         this.out = out;
     }
 
-    /** Also asks the members, because hosts may have died before this one joined. Ends with a proposal if any host is gone. */
+    /**
+     * Finds the hosts that are gone, and proposes to forget them. The members are asked too, because hosts may have
+     * died before this host joined.
+     */
     void list() {
         List<Host> asked = members().filter(host -> host.obstacle().isEmpty()).toList();
         Signed question = parts.orders()
@@ -35,7 +38,7 @@ final class Forget {
         parts.orders().send(asked, host -> question, Planning.PATIENCE, this::propose);
     }
 
-    /** This host, and those that have routes. */
+    /** Returns this host and the hosts that have routes. */
     private Stream<Host> members() {
         return Stream.concat(
                 Stream.of(parts.self().host()), parts.hosts().all().stream().filter(host -> !host.isGone()));
@@ -84,9 +87,11 @@ final class Forget {
 
     private void report(Forgetting run, List<Host> all, Map<NodeName, Receipt> receipts) {
         NavigableMap<NodeName, String> missed = new TreeMap<>();
-        all.forEach(host -> obstacle(host)
-                .or(() -> Planning.refusal(receipts, host))
-                .ifPresent(reason -> missed.put(host.name(), reason)));
+        for (Host host : all) {
+            Optional<String> obstacle = obstacle(host);
+            Optional<String> reason = obstacle.isPresent() ? obstacle : Planning.refusal(receipts, host);
+            reason.ifPresent(text -> missed.put(host.name(), text));
+        }
         if (missed.containsKey(parts.self().name())) {
             out.fail("nothing was forgotten; this host refuses, because "
                     + missed.get(parts.self().name()));

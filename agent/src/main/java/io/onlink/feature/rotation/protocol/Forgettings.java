@@ -8,12 +8,15 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The latest runs of {@code onlink forget}. Hosts that return are told of them, so that they do not bring the names back. */
+/**
+ * This class keeps the results of the latest {@code onlink forget} commands. Hosts that return get these results, so
+ * that they do not bring the forgotten names back.
+ */
 public final class Forgettings {
-    /** The maximum number of runs that are kept, and passed to a host that joins or returns. */
+    /** At most this many {@code forget} commands are kept, and passed to a host that joins or returns. */
     static final int MAX_RUNS = 64;
 
-    /** The maximum number of names in all runs but the latest. Each host that joins gets them all. */
+    /** The commands before the latest have at most this many names in total, because each joining host gets them. */
     static final int MAX_OLDER_NAMES = 1024;
 
     private static final Comparator<Forgetting> LATEST_FIRST = Comparator.comparingLong(Forgetting::number)
@@ -40,7 +43,7 @@ public final class Forgettings {
         return runs.isEmpty() ? 1 : Math.min(runs.first().number() + 1, Forgetting.MAX_NUMBER);
     }
 
-    /** Returns false if the run is too old to be kept. This host may then have carried it out before. */
+    /** Stores a {@code forget} command. Returns false if it is too old to keep, and so may have been applied. */
     boolean add(Forgetting run) {
         runs.add(run);
         while (runs.size() > MAX_RUNS

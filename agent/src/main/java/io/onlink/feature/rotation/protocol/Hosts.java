@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** This class shows the hosts of the {@link HostRegister} as senders and recipients of orders. It decides nothing. */
+/** This class presents the hosts of the {@link HostRegister} to key rotation and removal. It decides nothing. */
 public final class Hosts {
     final HostRegister register;
     final Exclusions exclusions;
@@ -34,7 +34,7 @@ public final class Hosts {
         heard = alive;
     }
 
-    /** Returns the former hosts that went without a leave since the last rotation. The latest loss is last. */
+    /** Returns the former hosts that went without a leave and may have the present key. The latest loss is last. */
     List<FormerHost> lostWithKey() {
         return register.former().stream()
                 .filter(host -> host.lostAt() != 0 && !exclusions.isRemoved(host.node()))
@@ -48,7 +48,7 @@ public final class Hosts {
                 .findFirst();
     }
 
-    /** Returns whether the peer runs a version that remembers every host that has died. */
+    /** Returns whether the peer runs a version that is too old for {@code onlink forget}. */
     boolean cannotForget(NodeName name) {
         Advertisement claim =
                 register.member(name).map(HostRegister.Entry::claim).orElse(null);
@@ -69,7 +69,7 @@ public final class Hosts {
         return new Host(entry.node(), chooses ? Host.State.CHOOSING : Host.State.ALIVE, claim.boot());
     }
 
-    /** Returns the hosts that have routes or are expected back, by name. */
+    /** Returns the hosts that have routes or are expected back, sorted by name. */
     List<Host> all() {
         return register.members().stream()
                 .map(Hosts::host)

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Helps with the messages of {@code onlink/v1/keys.proto}. */
+/** This class signs, verifies and parses the messages of {@code onlink/v1/keys.proto}. */
 final class OrderCodec {
     private OrderCodec() {}
 
@@ -32,16 +32,16 @@ final class OrderCodec {
     }
 
     static boolean isFrom(Host host, Signed signed, Purpose purpose) {
-        return host.node()
-                .key()
-                .filter(key -> key.hasSigned(
-                        purpose,
-                        signed.getBody().toByteArray(),
-                        signed.getSignature().toByteArray()))
-                .isPresent();
+        var key = host.node().key();
+        return key.isPresent()
+                && key.get()
+                        .hasSigned(
+                                purpose,
+                                signed.getBody().toByteArray(),
+                                signed.getSignature().toByteArray());
     }
 
-    /** Empty if it is malformed. */
+    /** Parses a protobuf message, and returns nothing if the bytes are malformed. */
     static <T> Optional<T> parse(Parser<T> parser, byte[] bytes) {
         try {
             return Optional.of(parser.parseFrom(Requests.checked(bytes)));

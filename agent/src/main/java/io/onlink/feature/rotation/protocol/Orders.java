@@ -26,15 +26,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Sends an order to many hosts, repeats it, and collects their receipts. */
+/** This class sends a signed request (an order) to many hosts, repeats it, and collects their signed receipts. */
 public final class Orders {
-    /** An order without a receipt is sent again after this time. */
+    /** A request is sent again if its host has not answered with a receipt within this time. */
     private static final Duration REPEAT = Duration.ofMillis(500);
 
-    /** 2,500 orders a second: the receipts have to be verified as fast. */
+    /** This many requests go out in each tick, or 2,500 a second. Their receipts have to be verified as fast. */
     private static final int PER_TICK = 50;
 
-    /** Gossip finds a member silent within this time, even in a large mesh. Its return is then noticed. */
+    /** An outage may go unnoticed for this long. Gossip detects any longer outage, and then also the return. */
     private static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
 
     private final Self self;
@@ -44,7 +44,7 @@ public final class Orders {
     private final RandomGenerator random;
     private final List<Delivery> deliveries = new ArrayList<>();
 
-    /** Outside of tests, the generator must be a secure one. */
+    /** Creates the sender. Outside of tests, {@code random} must be secure, because it generates the request ids. */
     public Orders(Self self, Hosts hosts, Recipient own, RotationIo link, RandomGenerator random) {
         this.self = self;
         this.hosts = hosts;
@@ -59,10 +59,11 @@ public final class Orders {
     }
 
     /**
-     * If this host is among the receivers, it acts first. If it refuses, no other one gets the order.
+     * Sends each host its signed order. If this host is among the receivers, it carries out the order first. If this
+     * host refuses, no other host gets the order.
      *
      * @param patience how long each host has for its receipt
-     * @param done gets the receipts that have come
+     * @param done gets the receipts that have arrived, by sender
      */
     void send(
             Collection<Host> to,
@@ -98,31 +99,37 @@ public final class Orders {
         });
     }
 
-    /** Takes a frame with a receipt. It counts only with the signature of the key that the host had when the round began. */
+    /** Accepts a host's receipt, if it is signed with the node key that the host had when the sending began. */
     public void receive(byte[] frame) {
         Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
         Receipt receipt = OrderCodec.parse(Receipt.parser(), signed.getBody().toByteArray())
                 .orElse(Receipt.getDefaultInstance());
+        Optional<NodeName> sender = OrderCodec.name(receipt.getSender());
+        if (sender.isEmpty()) {
+            return;
+        }
         for (Delivery delivery : deliveries) {
-            OrderCodec.name(receipt.getSender())
-                    .flatMap(delivery::awaitedFrom)
-                    .filter(letter -> letter.hash.equals(receipt.getOrder())
-                            && OrderCodec.isFrom(letter.to, signed, Purpose.RECEIPT))
-                    .ifPresent(letter -> delivery.take(letter.to, receipt));
+            Letter letter = delivery.open.get(sender.get());
+            if (letter == null || !delivery.awaits(letter.to)) {
+                continue;
+            }
+            if (letter.hash.equals(receipt.getOrder()) && OrderCodec.isFrom(letter.to, signed, Purpose.RECEIPT)) {
+                delivery.take(letter.to, receipt);
+            }
         }
     }
 
-    /** The order for one host. Its receipt must repeat the hash. The body of the order can be long, so letters share it. */
+    /** A letter is the signed request to one host, whose receipt must repeat the hash. Letters share long bodies. */
     private record Letter(Host to, Signed order, ByteString hash) {}
 
-    /** One call of {@link #send}. */
+    /** A delivery tracks the requests and the receipts of one call of {@link #send}. */
     private final class Delivery {
-        /** The letters that have no receipt yet. */
+        /** The map has the requests that have no receipt yet, by the name of their receiver. */
         private final Map<NodeName, Letter> open = new HashMap<>();
 
         final Map<NodeName, Receipt> receipts = new HashMap<>();
 
-        /** Thousands of hosts may send the same long list. */
+        /** Receipts have listed these hosts. Each is kept once, because thousands of receipts may list it. */
         private final Set<NodeName> others = new HashSet<>();
 
         private final Function<Host, Signed> order;
@@ -142,7 +149,7 @@ public final class Orders {
                     new Round<>(peers, new Round.Pace(PER_TICK, REPEAT, patience.dividedBy(REPEAT)), this::transmit);
         }
 
-        /** Signs the order when the host's turn has come, so that a large mesh does not block the thread. */
+        /** Returns a host's request. It is signed only when needed, so a large mesh does not block the thread. */
         Letter letterTo(Host host) {
             return open.computeIfAbsent(host.name(), name -> {
                 Signed signed = order.apply(host);
@@ -150,12 +157,11 @@ public final class Orders {
             });
         }
 
-        Optional<Letter> awaitedFrom(NodeName name) {
-            return Optional.ofNullable(open.get(name))
-                    .filter(letter -> letter.to.equals(self.host()) || round.awaits(letter.to));
+        boolean awaits(Host host) {
+            return host.equals(self.host()) || round.awaits(host);
         }
 
-        /** Keeps a short copy of the receipt. The copy lists only those other hosts that no earlier receipt has listed. */
+        /** Keeps a short copy of the receipt, which lists only the hosts that no earlier receipt has listed. */
         void take(Host sender, Receipt receipt) {
             open.remove(sender.name());
             round.answered(sender);
@@ -191,13 +197,11 @@ public final class Orders {
             done.accept(receipts);
         }
 
-        /** Looks up the boot id for each attempt, because the host's agent may have restarted. */
+        /** Sends the request once. The boot id is looked up each time, because the agent may have restarted. */
         private void transmit(Host to, Attempt attempt) {
-            long boot = hosts.find(to.name())
-                    .filter(host -> host.node().key().equals(to.node().key()))
-                    .map(Host::boot)
-                    .filter(run -> run != 0)
-                    .orElse(to.boot());
+            Host latest = hosts.find(to.name()).orElse(to);
+            boolean sameKey = latest.node().key().equals(to.node().key());
+            long boot = sameKey && !latest.isGone() ? latest.boot() : to.boot();
             link.send(boot, FrameType.ORDER, letterTo(to).order.toByteArray(), attempt);
         }
     }

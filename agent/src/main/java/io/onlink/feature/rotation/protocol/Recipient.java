@@ -28,9 +28,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the orders of a coordinator, which may be this host. Each step is on the disk before its receipt goes out.
+ * The recipient carries out the signed requests (orders) to rotate the mesh key, or to remove or forget hosts. They
+ * come from the host that runs the command, which may be this host. Each step of a rotation is on the disk before its
+ * receipt goes out.
  *
- * <p>With its promise, it stores the number of the rotation, and refuses lower numbers from then on.
+ * <p>In the first step, the recipient promises to follow a rotation: it stores the number of that rotation, and refuses
+ * lower numbers from then on.
  */
 public final class Recipient {
     private static final int QUESTIONS_A_SECOND = 5;
@@ -42,17 +45,17 @@ public final class Recipient {
     private final Listener listener;
     private final TokenBucket questions;
 
-    /** For the promised rotation. */
+    /** This key pair decrypts the new mesh key of the current rotation. It is null when no such key is awaited. */
     private @Nullable KeyBox box;
 
-    /** The hosts that the receipt for USE has vouched for. */
+    /** This host knew these hosts when it began to encrypt with the new key, in the rotation's step USE. */
     private @Nullable Set<NodeName> vouched;
 
-    /** Told what has been done, and on whose order. */
+    /** The listener learns which changes this host has made, and which host has ordered them. */
     public interface Listener {
         void keysChanged(String what, NodeName by);
 
-        /** The loop has to read the {@link Exclusions}. */
+        /** Reports the removal of a host. The agent's loop then has to apply the {@link Exclusions}. */
         void removed(Removal removal, NodeName by);
     }
 
@@ -67,7 +70,7 @@ public final class Recipient {
         }
     }
 
-    /** The last step that this host has taken. */
+    /** This host has last taken this step, from 1 to 4, in the key rotation that the ballot identifies. */
     private record Taken(int step, Ballot ballot) {
         static Optional<Taken> parse(String line) {
             return line.matches("[1-4] .*")
@@ -90,17 +93,24 @@ public final class Recipient {
         this.questions = new TokenBucket(QUESTIONS_A_SECOND, 4 * QUESTIONS_A_SECOND, link.now());
     }
 
-    /** Returns the receipt. There is none unless a peer or this host has signed the order. */
+    /**
+     * Carries out a signed request, and returns the signed receipt. A request is ignored unless a peer or this host has
+     * signed it. A mere query is also ignored if it exceeds the rate limit.
+     */
     public Optional<byte[]> handle(byte[] frame) {
         Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
         Order order =
                 OrderCodec.parse(Order.parser(), signed.getBody().toByteArray()).orElse(Order.getDefaultInstance());
-        Host sender = OrderCodec.name(order.getSender())
-                .flatMap(name -> name.equals(self.name()) ? Optional.of(self.host()) : hosts.find(name))
-                .filter(host -> host.boot() != 0 && !hosts.exclusions.isRemoved(host.node()))
-                .filter(host -> OrderCodec.isFrom(host, signed, Purpose.ORDER))
-                .orElse(null);
-        if (sender == null || (order.getStep() == Step.ASK && !questions.take(link.now()))) {
+        Optional<Host> named = OrderCodec.name(order.getSender()).flatMap(this::find);
+        if (named.isEmpty()) {
+            return Optional.empty();
+        }
+        Host sender = named.get();
+        boolean isMember = !sender.isGone() && !hosts.exclusions.isRemoved(sender.node());
+        if (!isMember || !OrderCodec.isFrom(sender, signed, Purpose.ORDER)) {
+            return Optional.empty();
+        }
+        if (order.getStep() == Step.ASK && !questions.take(link.now())) {
             return Optional.empty();
         }
         Receipt.Builder receipt =
@@ -127,7 +137,11 @@ public final class Recipient {
                 OrderCodec.sign(receipt.build(), Purpose.RECEIPT, self.keys()).toByteArray());
     }
 
-    /** The rotation that this host follows. It ends with the key that it began with. */
+    private Optional<Host> find(NodeName name) {
+        return name.equals(self.name()) ? Optional.of(self.host()) : hosts.find(name);
+    }
+
+    /** Returns the rotation that this host has promised to follow, until that rotation's old mesh key is gone. */
     Optional<Ballot> promised() {
         return Taken.parse(store.stored().rotation()).map(Taken::ballot).filter(this::isCurrent);
     }
@@ -136,7 +150,10 @@ public final class Recipient {
         return store.keyring().fingerprints().contains(ballot.meshKey());
     }
 
-    /** Usually the hosts that are heard here are the recipients, and need not be listed. */
+    /**
+     * Returns the known hosts that the coordinator may have missed. If exactly the order's recipients are heard here,
+     * which is usual, only the silent hosts are listed.
+     */
     private List<NodeName> others(Order order) {
         if (order.getRecipients().isEmpty()) {
             return List.of();
@@ -174,7 +191,8 @@ public final class Recipient {
             }
             hosts.exclusions.add(removal, link.now());
             NodeName name = removal.node().name();
-            if (hosts.find(name).map(host -> removal.covers(host.node())).orElse(true)) {
+            Optional<Host> member = hosts.find(name);
+            if (member.isEmpty() || removal.covers(member.get().node())) {
                 hosts.register.remove(List.of(name));
             }
             listener.removed(removal, sender.name());
@@ -210,23 +228,23 @@ public final class Recipient {
     }
 
     private void rotate(Order order, Signed signed, Host sender) throws Refusal {
-        Ballot ballot = Ballot.parse(order.getBallot())
-                .filter(one -> sender.node().key().equals(Optional.of(one.coordinator())))
-                .orElseThrow(() -> new Refusal("it cannot read the order", false));
+        Ballot ballot =
+                Ballot.parse(order.getBallot()).orElseThrow(() -> new Refusal("it cannot read the order", false));
+        if (!sender.node().key().equals(Optional.of(ballot.coordinator()))) {
+            throw new Refusal("it cannot read the order", false);
+        }
         if (!self.acceptsKeys()) {
             throw new Refusal(Planning.NO_SETTING, false);
         }
         Taken next = new Taken(order.getStepValue(), ballot);
-        int done = Taken.parse(store.stored().rotation())
-                .filter(taken -> taken.ballot.equals(ballot))
-                .map(Taken::step)
-                .orElse(0);
+        Optional<Taken> last = Taken.parse(store.stored().rotation());
+        int done = last.isPresent() && last.get().ballot.equals(ballot) ? last.get().step : 0;
         if (next.step > done + 1 || (done == 0 && !isNewest(ballot))) {
             throw new Refusal("another rotation has begun meanwhile", true);
         } else if (done == 0 && !self.isApproved(order.getBallot(), order.getApproval())) {
             throw new Refusal("it needs the signature of its authority", false);
         } else if (next.step <= done) {
-            // The receipt was lost.
+            // The step is done already. The coordinator repeats it because the receipt was lost.
             if (order.getStep() != Step.PROMISE) {
                 var unused = newKey(order);
             }
@@ -259,10 +277,12 @@ public final class Recipient {
     }
 
     private void install(Order order, Signed signed, Taken next, Host sender) throws Refusal {
-        MeshKey key = Optional.ofNullable(box)
-                .flatMap(own -> own.open(signed.getSealedKey().toByteArray()))
-                .filter(opened -> OrderCodec.hash(opened).equals(order.getKeyHash()))
-                .orElseThrow(() -> new Refusal("its agent has restarted meanwhile", false));
+        Optional<MeshKey> opened =
+                box == null ? Optional.empty() : box.open(signed.getSealedKey().toByteArray());
+        if (opened.isEmpty() || !OrderCodec.hash(opened.get()).equals(order.getKeyHash())) {
+            throw new Refusal("its agent has restarted meanwhile", false);
+        }
+        MeshKey key = opened.get();
         List<MeshKey> keys = new ArrayList<>(store.keyring().keys());
         if (keys.size() == Keyring.MAX_KEYS) {
             List<String> inUse = OrderCodec.fingerprints(order.getInUse());
