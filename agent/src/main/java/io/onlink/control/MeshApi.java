@@ -37,16 +37,19 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The pages about other hosts, and this host's answers to them. They exist once this host has joined with its subnets. */
+/**
+ * This subsystem serves the API pages about other hosts, and answers the same requests from their agents. It exists
+ * once this host has joined the mesh with its subnets.
+ */
 public final class MeshApi implements Subsystem {
-    /** How many agents are asked who has left, or which settings the mesh has. Some may have restarted too. */
+    /** This many agents are asked about leaves or the mesh's settings, because some may have restarted too. */
     private static final int WITNESSES = 5;
 
     private static final Response STARTING =
             Response.text(503, "this host has not joined the mesh yet; see 'onlink status'");
     private static final Response BUSY = Response.text(429, "too many commands are asking the other hosts; try again");
 
-    /** Escape sequences, all other control characters, and those that reorder or hide text. */
+    /** This pattern matches control characters except newline, and the characters that reorder or hide text. */
     private static final Pattern UNSAFE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n]]");
 
     private final Supplier<NodeStatus> status;
@@ -58,11 +61,11 @@ public final class MeshApi implements Subsystem {
     private final Supplier<Set<String>> otherKeys;
 
     /**
-     * Asks nothing yet.
+     * Creates the subsystem, which sends no request yet.
      *
-     * @param status this host's
-     * @param otherKeys the addresses from which gossip with an unknown key has come in the last hour
-     * @param settings see {@link MeshWide}
+     * @param status supplies this host's status
+     * @param otherKeys supplies the addresses from which gossip with an unknown key has come in the last hour
+     * @param settings supplies this host's values of the settings that should be equal on all hosts
      */
     public MeshApi(
             Supplier<NodeStatus> status,
@@ -77,7 +80,7 @@ public final class MeshApi implements Subsystem {
         this.requests = new Requests(sender, this::page);
     }
 
-    /** The endpoints, which exist before this subsystem does. */
+    /** Returns the HTTP endpoints. They answer with the status 503 until {@code api} supplies this subsystem. */
     static List<Endpoint> endpoints(Supplier<Optional<MeshApi>> api) {
         BiFunction<String, BiFunction<MeshApi, String, CompletionStage<Response>>, Endpoint> later =
                 (path, page) -> new Endpoint(
@@ -124,7 +127,7 @@ public final class MeshApi implements Subsystem {
         requests.listen(messenger);
     }
 
-    /** Peers of the previous run that are not heard now may have left meanwhile. Only other agents know that. */
+    /** Once after the join, asks other agents whether silent peers have left while this agent was stopped. */
     @Override
     public void afterPass(PassReport report) {
         if (joined || !report.status().viewComplete()) {
@@ -150,7 +153,7 @@ public final class MeshApi implements Subsystem {
                 .toList();
     }
 
-    /** The values of {@link MeshWide} that some other members have, as one {@code KEY=VALUE} line for each member and key. */
+    /** Returns the mesh-wide settings of some other members, as a {@code KEY=VALUE} line for each member and key. */
     private CompletionStage<Response> sharedSettings() {
         return requests.ask(witnesses(), new Question(Page.REPORT, 0))
                 .map(answers -> answers.thenApply(byBoot -> Response.lines(
@@ -165,7 +168,7 @@ public final class MeshApi implements Subsystem {
                 .orElse(now(BUSY));
     }
 
-    /** After an error, Prometheus keeps the list that it has. */
+    /** Returns the scrape targets, or an error while some are unknown. Prometheus then keeps its present list. */
     private Response targets() {
         return roster.isComplete()
                 ? Response.json(TargetsPage.json(roster.members()))
@@ -214,13 +217,18 @@ public final class MeshApi implements Subsystem {
         List<Host> hosts = new ArrayList<>();
         for (MemberStatus member : all) {
             Optional<Answer> answer = Optional.ofNullable(answers.get(member.boot()));
-            Optional<Report> report = member.kind() == MemberStatus.Kind.SELF
-                    ? Optional.of(Report.of(own, settings.get(), maxPaths))
-                    : answer.filter(one -> one.outcome() == Outcome.OK)
-                            .flatMap(one -> codec.decode(one.body(), maxPaths));
-            hosts.add(report.map(one -> Host.reporting(member, one))
-                    .orElseGet(() -> Host.missing(
-                            member, Optional.ofNullable(known.get(member.name().text())), failure(answer))));
+            Optional<Report> report = Optional.empty();
+            if (member.kind() == MemberStatus.Kind.SELF) {
+                report = Optional.of(Report.of(own, settings.get(), maxPaths));
+            } else if (isOk(answer)) {
+                report = codec.decode(answer.orElseThrow().body(), maxPaths);
+            }
+            Optional<Problem> cause =
+                    Optional.ofNullable(known.get(member.name().text()));
+            hosts.add(
+                    report.isPresent()
+                            ? Host.reporting(member, report.get())
+                            : Host.missing(member, cause, failure(answer)));
         }
         return new Survey(
                 hosts,
@@ -228,17 +236,23 @@ public final class MeshApi implements Subsystem {
                 roster.gone().stream().map(NodeName::text).toList());
     }
 
-    private static String failure(Optional<Answer> answer) {
-        return answer.map(one -> switch (one.outcome()) {
-                    case BUSY -> "its agent gets too many requests; try again";
-                    case TOO_LARGE -> "its answer is too long; run 'onlink status' there";
-                    case OK, UNKNOWN -> "its agent's answer cannot be read";
-                })
-                .orElse(
-                        "its agent did not answer within 2 s; it may be restarting or overloaded, or a firewall may drop gossip; see 'onlink status' there");
+    private static boolean isOk(Optional<Answer> answer) {
+        return answer.isPresent() && answer.get().outcome() == Outcome.OK;
     }
 
-    /** The status is 504 if the host's agent gives no answer. */
+    private static String failure(Optional<Answer> answer) {
+        if (answer.isEmpty()) {
+            return "its agent did not answer within 2 s; it may be restarting or overloaded, or a firewall may drop"
+                    + " gossip; see 'onlink status' there";
+        }
+        return switch (answer.get().outcome()) {
+            case BUSY -> "its agent gets too many requests; try again";
+            case TOO_LARGE -> "its answer is too long; run 'onlink status' there";
+            case OK, UNKNOWN -> "its agent's answer cannot be read";
+        };
+    }
+
+    /** Fetches a status page of the host with this name or address. The HTTP status is 504 if no answer comes. */
     private CompletionStage<Response> statusOf(String name, Page page) {
         List<MemberStatus> all = roster.members();
         List<NodeName> called =
@@ -255,8 +269,7 @@ public final class MeshApi implements Subsystem {
             return now(Response.text(
                     409, "several hosts have that address; give one of the names " + Problem.some(names)));
         }
-        MemberStatus member = found.stream().findFirst().orElse(null);
-        if (member == null) {
+        if (found.isEmpty()) {
             String similar = Suggestions.suggest(
                     name, all.stream().map(one -> one.name().text()).toList());
             return now(Response.text(
@@ -264,6 +277,7 @@ public final class MeshApi implements Subsystem {
                     "the mesh has no host '" + Report.clipped(name, Report.MAX_WORD) + "'"
                             + (similar.isEmpty() ? "; 'onlink members' lists all" : similar)));
         }
+        MemberStatus member = found.get(0);
         if (member.kind() == MemberStatus.Kind.SELF) {
             return now(response(page, page(new Question(page, 0))));
         }
@@ -273,15 +287,15 @@ public final class MeshApi implements Subsystem {
         return requests.ask(List.of(member.boot()), new Question(page, 0))
                 .map(answers -> answers.thenApply(byBoot -> {
                     Optional<Answer> answer = Optional.ofNullable(byBoot.get(member.boot()));
-                    return answer.filter(one -> one.outcome() == Outcome.OK)
-                            .map(one -> response(page, one.body()))
-                            .orElseGet(
-                                    () -> Response.text(answer.isEmpty() ? 504 : 502, name + ": " + failure(answer)));
+                    if (isOk(answer)) {
+                        return response(page, answer.orElseThrow().body());
+                    }
+                    return Response.text(answer.isEmpty() ? 504 : 502, name + ": " + failure(answer));
                 }))
                 .orElse(now(BUSY));
     }
 
-    /** The answer for a member that cannot be asked. {@code name} is the user's word for it. */
+    /** Returns the error for a member whose agent cannot be asked. {@code name} is the name that the user typed. */
     static Response whyNotAsked(String name, MemberStatus member) {
         return switch (member.kind()) {
             case DEAD ->

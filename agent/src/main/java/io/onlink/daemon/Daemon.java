@@ -77,7 +77,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code onlink agent}: creates the parts of an agent, and connects them. {@link #run} shows the order. */
+/** This class implements {@code onlink agent}: {@link #run} creates the parts of an agent and connects them. */
 public final class Daemon {
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
@@ -85,7 +85,7 @@ public final class Daemon {
     private final Version version;
     private final Platform platform;
 
-    /** Whether another subnet than before must be chosen. */
+    /** The agent must choose another subnet than before, because the user has run {@code onlink renumber}. */
     private final boolean renumber;
 
     private final Resources resources = new Resources();
@@ -99,13 +99,13 @@ public final class Daemon {
     private final LoopWatchdog watchdog;
     private final RunControl control;
 
-    /** A public address that a run of this process has found. The disk may be unable to store it. */
+    /** This public address survives a restart within the process, because the disk may be unable to store it. */
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
 
-    /** What a run of this process has found. A new run can begin before a user has seen it. */
+    /** The warning about missing access rules survives a restart within the process, so that a user can see it. */
     private Optional<AccessGap> accessGap = Optional.empty();
 
-    /** What all phases use. */
+    /** All phases of the agent's start use these parts. */
     public record Shared(
             Resources resources,
             Subsystems subsystems,
@@ -115,11 +115,11 @@ public final class Daemon {
             Runnable restart,
             AtomicReference<@Nullable Ipv4> foundAddress) {}
 
-    /** A node whose tunnel is up. A new node knows no peer from an earlier run. */
+    /** These are the parts of a node whose tunnel is up. {@code isNew} says that no earlier start has left peers. */
     private record Prepared(
             Node node, Services services, Platform.Routing routing, TrafficMetrics traffic, boolean isNew) {}
 
-    /** A node in the mesh. */
+    /** These are the parts of a node that has joined the mesh. */
     record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
 
     public Daemon(Config config, Version version, Platform platform, boolean renumber) {
@@ -134,7 +134,10 @@ public final class Daemon {
         this.subsystems = new Subsystems(resources, metrics);
     }
 
-    /** Runs an agent until it is stopped, and another one after {@code onlink renumber}, a new public address or a late module; returns the exit status. */
+    /**
+     * Runs an agent until it is stopped, and returns the exit status. The agent starts again within this process after
+     * {@code onlink renumber}, a new public address, or a kernel module that was loaded late.
+     */
     public static int run(Config config, Version version) {
         Daemon agent = new Daemon(config, version, Platform.HOST, false);
         int status = agent.run();
@@ -152,7 +155,7 @@ public final class Daemon {
         return next;
     }
 
-    /** Runs until stopped; returns the exit status. */
+    /** Runs this agent once, until it stops, leaves or has to restart. Returns the exit status. */
     public int run() {
         if (!control.open()) {
             return 0;
@@ -179,19 +182,18 @@ public final class Daemon {
                         Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted, events::stop), history));
             }
             api.open();
-            // Commands take the end of the control socket for the end of the agent, so the state is written before.
+            // The state is flushed before the control socket closes, because commands then assume the agent has ended.
             resources.add(loaded.memory().directory()::flush);
             loaded.unreachable().install(loaded.kernel());
             EventRouter router =
                     new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, loaded.keyProofs());
-            Startup startup = new SearchRun(loaded, shared, version, router)
-                    .chooseSubnet(renumber)
-                    .orElse(null);
-            if (startup == null) {
+            Optional<Startup> withSubnets = new SearchRun(loaded, shared, version, router).chooseSubnet(renumber);
+            if (withSubnets.isEmpty()) {
                 return control.reason().startsAgain()
                         ? 0
                         : control.left(Leaving.withoutSubnet(loaded.kernel(), subsystems));
             }
+            Startup startup = withSubnets.get();
             Prepared host = prepareHost(startup, shared);
             startup.links()
                     .subnet(Family.IPV4)
@@ -239,7 +241,8 @@ public final class Daemon {
         startup.host().rememberCard(startup.memory().facts(), dump, startup.links());
         if (node.self().grant().namesKey() && !AdvertisementCodec.hasRoomForSignature(node.self())) {
             throw ExitException.config(
-                    "grant: it names a node key, but with so many subnets this host's claim has no room for a signature; sign one with fewer prefixes, or without --node-key");
+                    "grant: it names a node key, but with so many subnets this host's claim has no room for a"
+                            + " signature; sign one with fewer prefixes, or without --node-key");
         }
         services.local().start(node.self(), shared.restart());
         node.offer(services.local().offered());
@@ -252,7 +255,7 @@ public final class Daemon {
                         && dump.table().routes().isEmpty());
     }
 
-    /** Connects gossip and kernel notifications to the loop, and starts them and the subsystems. */
+    /** Connects gossip and kernel notifications to the loop, and starts both sources and the subsystems. */
     private Joined join(Startup startup, Prepared host, ControlApi api, EventRouter router)
             throws KernelException, MembershipException {
         StateDirectory disk = startup.memory().directory();
@@ -294,7 +297,7 @@ public final class Daemon {
         return mesh;
     }
 
-    /** The subsystems that need this node's advertisement. */
+    /** Adds the subsystems that need this node's advertisement. */
     private void addMemberSubsystems(
             Startup startup,
             Advertisement self,
@@ -325,7 +328,7 @@ public final class Daemon {
         }
     }
 
-    /** All that learn of each pass. */
+    /** Returns the consumer that gives the report of each pass to the metrics, the history and the subsystems. */
     private Consumer<PassReport> observers(
             Startup startup,
             Prepared host,
@@ -402,14 +405,18 @@ public final class Daemon {
         }
     }
 
-    /** Ends the run when a detected node IP has changed. */
+    /** Returns an observer of passes that ends this start of the agent when the detected node IP has changed. */
     private Consumer<PassReport> watchNodeIp(Startup startup, boolean newHost, GossipIo timer) {
         NodeIpWatch watch = new NodeIpWatch(
                 (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard),
                 newHost,
                 () -> timer.schedule(events::kernelChanged, NodeIpWatch.SETTLED.toNanos()));
-        return report -> Optional.ofNullable(report.result())
-                .flatMap(result -> watch.check(result.dump(), report.status().viewComplete(), System.nanoTime()))
-                .ifPresent(now -> control.nodeIpChanged(startup, now, watch.movesAtOnce()));
+        return report -> {
+            var result = report.result();
+            if (result != null) {
+                watch.check(result.dump(), report.status().viewComplete(), System.nanoTime())
+                        .ifPresent(now -> control.nodeIpChanged(startup, now, watch.movesAtOnce()));
+            }
+        };
     }
 }

@@ -14,9 +14,12 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out {@code onlink leave}. Each method returns the answer to the command, with the status 202 if something is left to do. */
+/**
+ * This class carries out {@code onlink leave}. Each method returns the HTTP response for the command, with the status
+ * 202 if something could not be removed.
+ */
 final class Leaving {
-    /** A kernel that refuses one removal often refuses thousands. */
+    /** Only this many failures are named, because a kernel that refuses one deletion often refuses thousands. */
     private static final int MAX_FAILURES_NAMED = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(Leaving.class);
@@ -25,14 +28,14 @@ final class Leaving {
 
     /** Leaves the mesh and removes this host's routes. */
     static Response member(Startup startup, Subsystems subsystems, Daemon.Joined mesh, Reconciler reconciler) {
-        // No new workload may get an address of the subnet.
+        // No new workload may get an address of this host's subnet.
         subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
         startup.memory().leave(startup.keys().keyring());
         mesh.peerCache().keep(List.of());
         startup.register().clear();
         startup.state().surrender();
         mesh.membership().leave();
-        // A probe needs no route through the tunnel. Without one, no IPsec policy would match it.
+        // Probes stop first. They would be sent even without routes, and no IPsec policy would match them then.
         subsystems.find(PathSubsystem.class).ifPresent(PathSubsystem::close);
         Response response = withdraw(reconciler);
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
@@ -48,7 +51,7 @@ final class Leaving {
                 : Response.text(202, text + "; " + failures.get(0) + ". Fix that, then run 'onlink cleanup'");
     }
 
-    /** Removes routes and the tunnel's address. */
+    /** Removes Onlink's routes and the tunnel's address, and returns the response for {@code onlink leave}. */
     static Response withdraw(Reconciler reconciler) {
         List<String> failures;
         try {

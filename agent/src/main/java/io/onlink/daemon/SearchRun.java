@@ -23,21 +23,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * With {@code subnet: auto}, a host first joins the mesh without a subnet, until the other hosts leave one to it. That run of
- * gossip then ends, and the agent starts as if the subnet was set.
+ * With {@code subnet: auto}, a host first joins gossip without a subnet, until the other hosts agree to its choice.
+ * That temporary membership then ends, and the agent starts as if the subnet was configured.
  */
 record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRouter router) {
     private static final Logger LOG = LoggerFactory.getLogger(SearchRun.class);
 
     /**
-     * The start with this host's subnets; empty if the agent is to stop before.
+     * Chooses a subnet if necessary. Returns the startup data with this host's subnets, or nothing if the agent has to
+     * stop or restart first.
      *
      * @param renumber whether the host must not simply keep the subnet of its tunnel
      */
     Optional<Startup> chooseSubnet(boolean renumber)
             throws ExitException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = loaded.autoSubnet().orElse(null);
-        // The mesh may have given the subnet to another host while this one was out.
+        // The mesh may have given the subnet to another host while this host was no member.
         boolean newcomer = loaded.memory().isInvited()
                 && loaded.state().seniority(loaded.state().subnets()) == 0;
         // An agent that was stopped during its search has left the contested subnet on the tunnel.
@@ -82,7 +83,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
         return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
     }
 
-    /** Ends this run if the route to the seed gives another node IP now. Returns whether it did. */
+    /** Restarts the agent if the route to the seed now gives another node IP. Returns whether the agent restarts. */
     private boolean followsSeed() throws KernelException {
         Optional<Ipv4> other = loaded.host().otherNodeIp(loaded.kernel().dump(), loaded.links(), false);
         other.ifPresent(source -> loaded.followSeed(source, shared.restart()));

@@ -64,11 +64,11 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the agent has read and checked before it joins the mesh.
+ * This record has everything that the agent has read and checked before it joins the mesh.
  *
- * @param links with {@code subnet: auto}, they have the subnet that this host wants first, until one is chosen
- * @param kernel makes all changes
- * @param original the notes for {@code onlink cleanup}
+ * @param links the tunnel's settings. With {@code subnet: auto}, they have the first candidate until a subnet is chosen
+ * @param kernel the interface through which the agent makes all changes to the kernel
+ * @param original the notes from which {@code onlink cleanup} restores the host's earlier state
  */
 public record Startup(
         Config config,
@@ -89,13 +89,13 @@ public record Startup(
         Optional<AutoSubnet> autoSubnet,
         Encryption.Support encryption,
         UnreachablePrefixes unreachable) {
-    /** Reads all files and finds the node IP. If this fails, only unreachable routes of earlier runs were added. */
+    /** Reads all files and finds the node IP. After a failure, the only routes added are stored unreachable ones. */
     static Startup load(Config config, Platform platform, Daemon.Shared shared)
             throws ExitException, KernelException, MembershipException {
         Resources resources = shared.resources();
         LinuxKernel linux = resources.add(LinuxKernel.open(config.tunnel()));
         resources.add(platform.lock());
-        // Before the other files: a user without permission gets this one error only.
+        // This check comes before the other files, so that a user without permission gets only one error.
         HostSetup.prepareRunDir(config.runDir());
         StateDirectory disk = resources.add(StateDirectory.ofAgent(config.stateDir()));
         shared.history().keepIn(disk);
@@ -124,12 +124,11 @@ public record Startup(
         HostRegister register = new HostRegister(
                 ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(shared.history()));
 
-        // The subnets need the grant. All that follows needs the subnets or the node IP.
+        // The subnets depend on the grant. All later steps depend on the subnets or the node IP.
 
         NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
         AutoSubnet auto = null;
         if (config.autoSubnet().isPresent()) {
-
             auto = shared.subsystems()
                     .add(new AutoSubnet(config, grants.verified(), state.subnets(memory.isSameMachine(nodeIp)), linux));
         }
@@ -174,12 +173,12 @@ public record Startup(
         return startup;
     }
 
-    /** Reads the removed hosts, and ends the start if this host is among them. */
+    /** Reads the list of removed hosts, and ends the start if this host is on that list. */
     private static Exclusions exclusions(StateDirectory disk, KnownNode self) throws ExitException {
         ListFile<Removal> removals = ListFile.removed(disk);
         Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);
         if (exclusions.isRemoved(self)) {
-            // The status of a leave, so that the service is not started again and again.
+            // The exit status is 0, as after a leave, so that the service is not started again and again.
             throw new ExitException(
                     0, "this host was removed from the mesh; to bring it back, run " + Problem.INVITE + " on a member");
         }
@@ -202,14 +201,9 @@ public record Startup(
                             shared.restart().run();
                         },
                         shared.history()));
-        memory.facts()
-                .keep(
-                        FactsFile.Fact.PUBLIC_IP,
-                        publicAddress
-                                .advertised()
-                                .filter(any -> !config.sharedNat())
-                                .map(address -> List.of(nodeIp, address))
-                                .orElse(List.of()));
+        Optional<Ipv4> advertised = publicAddress.advertised();
+        boolean hasOwnAddress = advertised.isPresent() && !config.sharedNat();
+        memory.facts().keep(FactsFile.Fact.PUBLIC_IP, hasOwnAddress ? List.of(nodeIp, advertised.get()) : List.of());
         return publicAddress;
     }
 
@@ -232,7 +226,7 @@ public record Startup(
         }
     }
 
-    /** Without them, a retired key would count again. */
+    /** Reads the keys of past rotations. An unreadable file ends the start, or a retired key would count again. */
     private static StoredKeys storedKeys(Config config) throws ExitException {
         Path file = StateFile.KEYS.in(config.stateDir());
         try {
@@ -243,7 +237,7 @@ public record Startup(
         }
     }
 
-    /** The same with the subnets that the agent has chosen. */
+    /** Returns a copy of this record with the subnets that the agent has chosen. */
     Startup withSubnets(List<Prefix> subnets) throws ExitException, KernelException {
         return new Startup(
                 config,
@@ -266,7 +260,7 @@ public record Startup(
                 unreachable);
     }
 
-    /** The route to the seed has appeared after the start, and the next run takes its source. */
+    /** Restarts the agent, so that it takes its node IP from a route to the seed that appeared after the start. */
     void followSeed(Ipv4 source, Runnable restart) {
         LoggerFactory.getLogger(Startup.class)
                 .info(
@@ -276,7 +270,10 @@ public record Startup(
         restart.run();
     }
 
-    /** The seed that gave the node IP counts before gossip has resolved it. Under an unreachable route, the next start would fail. */
+    /**
+     * Keeps unreachable routes from covering the seeds. The seed that gave the node IP counts even before gossip has
+     * resolved its name, because the next start would fail without a route to that seed.
+     */
     void keepSeedsReachable(Supplier<Set<Ipv4>> resolved) {
         unreachable.resolvedSeeds(() -> Stream.concat(host.detectedBy().stream(), resolved.get().stream())
                 .collect(Collectors.toSet()));
@@ -286,7 +283,7 @@ public record Startup(
         return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority(), config.acceptLans());
     }
 
-    /** A run of this node with these subnets. */
+    /** Creates the node that joins gossip with these subnets. The list is empty while the host chooses a subnet. */
     Node node(String version, List<Prefix> subnets, Kernel through, Platform.Routing routing) {
         NodeSettings settings = new NodeSettings(
                 new NodeName(config.nodeName()),

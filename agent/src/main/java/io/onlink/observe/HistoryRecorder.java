@@ -28,24 +28,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns pass reports into entries of {@code onlink history}. One thread. */
+/** This class turns the reports of passes into entries of {@code onlink history}. Only the loop's thread uses it. */
 public final class HistoryRecorder {
-    /** Entries of one kind from one pass. The rest is recorded as a number, so that the history is not flushed. */
+    /** A pass adds at most this many entries of a kind and counts the rest, so that older entries survive. */
     private static final int MAX_ENTRIES = 16;
 
-    /** The same for peers that join, as all do at the start. */
+    /** A pass records at most this many joins one by one. All peers join at once at the agent's first start. */
     static final int MAX_JOINED = 100;
 
     private final History history;
     private final ChangeAttribution attribution;
     private final MemberEvents events = new MemberEvents();
 
-    /** Ordered by name. */
+    /** These are the peers of the last pass, sorted by name. */
     private List<Peer> peers = List.of();
 
     private final Map<NodeName, Departure> departed = new HashMap<>();
 
-    /** The peers of the previous run, until this run knows the mesh. */
+    /** The agent had these peers before its restart. They are kept until gossip has learned all members. */
     private final Map<NodeName, Advertisement> previous = new HashMap<>();
 
     private List<Hop> hops = List.of();
@@ -57,17 +57,17 @@ public final class HistoryRecorder {
         this.attribution = attribution;
     }
 
-    /** Takes the peers of the previous run. A restart of this agent is no join of theirs. */
+    /** Sets the peers from before this agent's restart, so that they are not recorded as joining again. */
     public void continueWith(List<Advertisement> stored) {
         stored.forEach(peer -> previous.put(peer.name(), peer));
     }
 
-    /** Counts the joins, leaves and deaths that this recorder sees. */
+    /** Returns the counters of the joins, leaves and deaths that this recorder has seen. */
     public MemberEvents events() {
         return events;
     }
 
-    /** The time is of the clock that {@link ChangeAttribution} uses. */
+    /** Records what a pass has changed. {@code now} comes from the clock that {@link ChangeAttribution} uses. */
     public void record(PassReport report, long now) {
         isolation(report.members().guarded() > 0);
         departed.putAll(report.news().departed());
@@ -262,7 +262,7 @@ public final class HistoryRecorder {
         history.addAndLog(What.REPAIRED, peer, text, details);
     }
 
-    /** What another program had done to the object of a repair: missing, extra or changed. */
+    /** Returns how another program had left the object of a repair: "missing", "extra" or "changed". */
     static String kind(Change change) {
         return switch (change.operation()) {
             case "add" -> "missing";

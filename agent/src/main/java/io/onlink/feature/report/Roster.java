@@ -49,7 +49,7 @@ public final class Roster implements Subsystem {
      * Creates a roster that has only this host until the first pass.
      *
      * @param hasAuthority whether the mesh has grants
-     * @param namesGone whether pages name the hosts that are gone. In Kubernetes, the Nodes say which hosts should exist
+     * @param namesGone whether pages name the hosts that are gone. In Kubernetes, the Nodes say which hosts exist
      */
     public Roster(Advertisement self, HostRegister register, boolean hasAuthority, boolean namesGone) {
         this.self = MemberStatus.of(self, MemberStatus.Kind.SELF);
@@ -97,16 +97,16 @@ public final class Roster implements Subsystem {
         }
     }
 
-    /** Returns the hosts that have no routes and are expected back, by name. */
+    /** Returns the sorted names of the hosts that have no routes and are expected back. */
     public List<NodeName> gone() {
         return namesGone ? register.gone().stream().map(KnownNode::name).toList() : List.of();
     }
 
-    /** Returns all hosts by name, including this host and the hosts that died lately. Names can occur twice. */
+    /** Returns all hosts sorted by name, including this host and hosts that died lately. Names can occur twice. */
     public List<MemberStatus> members() {
         Known now = known;
         Map<List<?>, MemberStatus> hosts = new HashMap<>();
-        // Two homes may have the same private address, so their placeholders tell them apart.
+        // Hosts behind different NATs may share a private address, so the key has their placeholder node IPs.
         BiConsumer<Advertisement, MemberStatus.Kind> add =
                 (node, kind) -> hosts.putIfAbsent(List.of(node.name(), node.nodeIp()), MemberStatus.of(node, kind));
         hosts.put(List.of(self.name(), claim.nodeIp()), self);
@@ -180,7 +180,7 @@ public final class Roster implements Subsystem {
         return known.news.left();
     }
 
-    /** Passes on which agents have left according to other members. With grants, that word alone ends no wait. */
+    /** Reports leaves that other members have seen. With grants, the mesh still expects these hosts back. */
     public void haveLeft(Set<Long> boots) {
         register.saidToHaveLeft(boots, !hasAuthority);
     }

@@ -19,40 +19,43 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The subnets of all peers that this host has had routes to, also of those that are gone or have left. Not thread-safe. */
+/**
+ * This class remembers the subnets of all peers that this host has had routes to, including peers that are gone or have
+ * left. It is not thread-safe.
+ */
 public final class KnownSubnets {
-    /** The maximum number of subnets that have lost their routes. Above it, those that were lost first are forgotten. */
+    /** At most this many subnets without routes are remembered. Beyond that, the oldest losses are forgotten. */
     private static final int MAX_LOST = PeerView.MAX_MEMBERS;
 
     private final Set<Prefix> lost;
 
-    /** All subnets of earlier runs count as lost at first, and a large mesh has more than {@link #MAX_LOST}. */
+    /** This limit can exceed {@link #MAX_LOST}, because all stored subnets count as lost after a restart. */
     private final int maxLost;
 
-    /** Who had each subnet last, if that is known. A LAN has no owner: its gateway may only have lost the link. */
+    /** The map has each subnet's last known owner. A LAN has none, as its gateway may only have lost the link. */
     private final Map<Prefix, NodeName> owners = new HashMap<>();
 
-    /** Node IPs that were inside a LAN. An absent peer in there could not return if its address were unreachable. */
+    /** These node IPs were inside a LAN. They must stay reachable, or an absent peer there could not return. */
     private final NavigableSet<Ip> nodesInLans = new TreeSet<>();
 
     private Set<Prefix> routed = new LinkedHashSet<>();
 
-    /** The view from which {@link #routed} was made. Most passes have the same view. */
+    /** The set {@link #routed} was made from this view. Most passes have the same view, and skip that work. */
     private @Nullable PeerView last;
 
-    /** Starts with the subnets that earlier runs knew, the oldest first. */
+    /** Starts with the subnets that the agent knew before its restart, beginning with the oldest. */
     public KnownSubnets(Collection<Prefix> earlier) {
         lost = new LinkedHashSet<>(earlier);
         maxLost = Math.max(MAX_LOST, lost.size());
     }
 
     /**
-     * Takes the present peers. A subnet is forgotten if its peer claims other subnets now, or if an unreachable route to it
-     * would hide something that is in use.
+     * Updates the known subnets from the present peers. A subnet is forgotten if its peer claims other subnets now, or
+     * if an unreachable route to that subnet would hide something that is in use.
      *
      * @param networks this host's own subnets and connected networks
      * @param underlay addresses that must stay reachable without the mesh
-     * @return the subnets that have lost their routes, the oldest first, and then those with routes
+     * @return the subnets that have lost their routes, the oldest first, and then the subnets with routes
      */
     public List<Prefix> update(PeerView view, Set<Prefix> networks, NavigableSet<Ip> underlay) {
         follow(view);
@@ -96,12 +99,12 @@ public final class KnownSubnets {
         owners.keySet().removeIf(subnet -> !routed.contains(subnet) && !lost.contains(subnet));
     }
 
-    /** Sets the owner of a subnet of an earlier run. */
+    /** Sets the owner of a subnet that was stored before the agent's restart. */
     void wasOf(Prefix subnet, NodeName owner) {
         owners.put(subnet, owner);
     }
 
-    /** The subnets and LANs that no present peer has. */
+    /** Returns the known subnets and LANs that no present peer has. */
     Stream<Prefix> lost() {
         return lost.stream();
     }

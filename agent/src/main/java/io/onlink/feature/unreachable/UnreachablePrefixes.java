@@ -43,22 +43,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The prefixes that get unreachable routes on this host, so that their packets cannot follow the default route.
+ * This class chooses the prefixes that get unreachable routes, so that their packets cannot follow the default route.
  *
  * <ul>
- *   <li>With {@code overlay-unreachable}, the overlay.
- *   <li>Each LAN that has had a gateway.
- *   <li>The subnets of the peers that the mesh expects back, unless the overlay's route covers them. The route is there before it is needed, because
- *       the tunnel may go down while no agent runs.
- *   <li>With {@code encrypt: require}, the subnets of all present and former peers.
+ *   <li>With {@code overlay-unreachable}, the overlay gets such a route.
+ *   <li>Each LAN that has had a gateway gets such a route.
+ *   <li>So do the subnets of the peers that the mesh expects back, unless the overlay's route covers them. The route is
+ *       there before it is needed, because the tunnel may go down while no agent runs.
+ *   <li>With {@code encrypt: require}, so do the subnets of all present and former peers.
  * </ul>
  *
- * <p>For the loop's thread, except {@link #describe}.
+ * <p>Only the loop's thread uses this class, but any thread may call {@link #describe}.
  */
 public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private static final String ADVICE =
             "packets for addresses of overlay-cidr that no known peer has follow the default"
-                    + " route unencrypted; run 'onlink set overlay-unreachable=true' if only this mesh uses overlay-cidr, or else set it to false";
+                    + " route unencrypted; run 'onlink set overlay-unreachable=true' if only this mesh uses"
+                    + " overlay-cidr, or else set it to false";
 
     private static final String NODE_IP = "node IP";
     private static final Logger LOG = LoggerFactory.getLogger(UnreachablePrefixes.class);
@@ -71,16 +72,16 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private final HostRegister register;
     private final LostLans lostLans = new LostLans();
 
-    /** Why prefixes of the overlay get no route. */
+    /** The map has the prefixes of the overlay that get no unreachable route, each with the reason. */
     private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
 
-    /** Prefixes that have contained a node IP stay exempt in this run. Otherwise an absent peer in there could not return. */
+    /** Prefixes that have had a node IP get no unreachable route until a restart, so absent peers can return. */
     private final Set<Prefix> withNodes = new HashSet<>();
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
 
-    /** Null before the first dump. */
+    /** The known subnets are null until the kernel's routes are read for the first time. */
     private @Nullable KnownSubnets known;
 
     public UnreachablePrefixes(
@@ -101,8 +102,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Adds the routes for the stored subnets of peers, before any check can end the start. {@link #install} reports what the
-     * kernel refuses.
+     * Adds the unreachable routes for the stored subnets of peers, before any check can end the agent's start. Routes
+     * that the kernel refuses are ignored here, because {@link #install} reports them later.
      */
     public static void restore(Config config, Kernel kernel) throws KernelException {
         ListFile<Prefix> stored = ListFile.subnets(StateDirectory.of(config.stateDir()));
@@ -136,7 +137,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         ownSubnets = subnets;
     }
 
-    /** A stored subnet may have no known owner. {@code onlink forget} names all gone hosts, so it frees that subnet. */
+    /** Frees the stored subnets without a known owner after {@code onlink forget}, which covers all gone hosts. */
     @Override
     public void departed(Map<NodeName, Departure> hosts) {
         boolean forgotten = hosts.values().stream().anyMatch(how -> how.cause() == Departure.Cause.FORGOTTEN);
@@ -186,13 +187,13 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         return lostLans.sinks();
     }
 
-    /** The prefixes of the overlay that get a route. */
+    /** Returns the prefixes of the overlay that get an unreachable route. */
     private Set<Prefix> overlay(NavigableMap<Ip, String> underlay) {
         if (!config.overlayUnreachable()) {
             return Set.of();
         }
-        // These do not count for subnets: a name server can be behind a peer,
-        // and a DNS answer must not end the protection of that peer's subnet.
+        // Resolved seeds and name servers exempt only the overlay, not subnets. A name server can be behind a peer, and
+        // a DNS answer must not end the protection of that peer's subnet.
         resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
         nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
         return config.overlay().stream()
@@ -200,7 +201,10 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                 .collect(Collectors.toSet());
     }
 
-    /** This host's subnets that no link has. If the default route led to them, the guard would accept their addresses from the uplink. */
+    /**
+     * Returns this host's subnets that neither a link nor the overlay's route covers. If the default route led to these
+     * subnets, the packet guard would accept their addresses from the uplink.
+     */
     private List<Prefix> withoutRoute(Dump dump, Set<Prefix> overlay) {
         Set<Prefix> covered = new HashSet<>(overlay);
         covered.addAll(dump.networksWithout(List.of()));
@@ -223,7 +227,10 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                 dump.networksWithout(List.of(config.tunnel(), config.bridge().orElse(""))));
     }
 
-    /** The kernel counts too, because the state directory may be lost or read-only. */
+    /**
+     * Returns the subnets from before the restart. Kernel routes count too, as the state directory may be lost or
+     * read-only.
+     */
     private List<Prefix> earlierSubnets(Dump dump, List<Advertisement> cached) {
         List<Prefix> subnets = new ArrayList<>(file.last());
         if (required) {
@@ -242,7 +249,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                 .anyMatch(prefix -> prefix.contains(subnet));
     }
 
-    /** An earlier overlay is known by this host's subnet in it. */
+    /** Returns whether a prefix is the overlay, or was before. An earlier overlay contains this host's subnet. */
     private boolean isOverlay(Prefix dst) {
         return config.overlay().contains(dst)
                 || links.subnets().stream().anyMatch(own -> dst.contains(own) && !dst.equals(own));
@@ -269,7 +276,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Writes the routes before there are passes.
+     * Writes the unreachable routes at the agent's start, before the first reconcile pass.
      *
      * @throws KernelException if the kernel cannot be read, or refuses a route
      */
@@ -283,7 +290,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         }
     }
 
-    /** Stores no subnets for the next run. */
+    /** Clears the stored subnets when this host leaves, so that the next start adds no routes for them. */
     @Override
     public void leave(boolean clean) {
         file.keep(List.of());
