@@ -134,7 +134,7 @@ public final class MeshApi implements Subsystem {
             return;
         }
         joined = true;
-        if (!report.status().silent().isEmpty()) {
+        if (!report.status().silent().isEmpty() || !roster.gone().isEmpty()) {
             requests.ask(witnesses(), new Question(Page.LEFT, 0))
                     .ifPresent(answers -> FatalErrors.onResult(
                             answers,

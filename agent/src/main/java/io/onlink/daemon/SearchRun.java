@@ -78,6 +78,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
                             loaded.register().taken(subnet, searching.self().name()));
         }
         sockets.awaitClosed();
+        loaded.register().storeChanges();
         loaded.memory().directory().flush();
         events.forgetGossip();
         return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));

@@ -76,7 +76,8 @@ import java.util.TreeMap;
  *       has routed the subnet and has kept its state. This does not hold after false messages, or for a subnet that two hosts have had.
  *   <li>I21: 20 s after the network is whole again, all agents agree on which hosts the mesh expects back. They expect
  *       each lasting host that runs or has died. They do not expect a host that has left, was forgotten or removed, or
- *       whose address a lasting host has. An agent is exempt for the events during which its own host was dead.
+ *       whose address a lasting host has. They reserve the subnets of each dead host, and list it for monitoring.
+ *       An agent is exempt for the events that happen while its own host is out of the mesh.
  * </ul>
  */
 final class Invariants {

@@ -2,7 +2,9 @@ package io.onlink.sim;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.ReservedSubnets.Reserved;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** This class checks I21 of {@link Invariants}. It knows from the events alone which hosts the mesh should expect. */
 final class LifeChecks {
@@ -100,12 +103,19 @@ final class LifeChecks {
                         + ", but the mesh should expect " + expected);
             }
         }
-        register.reserved().oldestFirst().stream()
-                .filter(one -> !register.expects(one.owner()))
-                .forEach(one -> violated(host + " keeps the reservation " + one));
-        register.dead().stream()
-                .filter(one -> !register.expects(one.name()))
-                .forEach(one -> violated(host + " lists " + one.name() + " as dead"));
+        List<NodeName> reserved =
+                register.reserved().oldestFirst().stream().map(Reserved::owner).toList();
+        List<NodeName> listed = register.dead().stream().map(DeadHost::name).toList();
+        if (!Stream.concat(reserved.stream(), listed.stream()).allMatch(register::expects)) {
+            violated(host + " reserves subnets for " + reserved + " and lists " + listed + " as dead");
+        }
+        // A dead host whose machine was not replaced still has its address and its subnets.
+        for (SimHost other : world.hosts()) {
+            boolean holds = dead.containsKey(other.name) && !missedBy(host).contains(other.name);
+            if (holds && !(reserved.contains(other.name) && listed.contains(other.name))) {
+                violated(host + " reserves subnets only for " + reserved + " and lists only " + listed + " as dead");
+            }
+        }
     }
 
     private void violated(String what) {

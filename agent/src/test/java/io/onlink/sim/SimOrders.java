@@ -34,6 +34,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
     private final SimAgent agent;
     private final GossipDriver gossip;
     private final HostRegister register;
+    private final Exclusions bans;
     private final Coordinator.Parts parts;
     private final Coordinator coordinator;
     private Set<Long> seenLeaves = Set.of();
@@ -44,6 +45,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         this.host = host;
         this.agent = agent;
         this.gossip = gossip;
+        this.bans = bans;
         this.register = agent.register();
         Host own = new Host(KnownNode.of(run, 0), Host.State.ALIVE, run.boot());
         Self self = new Self(own, host.nodeKey, false, Optional.empty());
@@ -72,7 +74,12 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
             }
         }
         register.saidToHaveLeft(boots, true);
-        agent.pathsChanged();
+    }
+
+    private void wakeLoop() {
+        if (bans.hasNews() || register.hasEnded()) {
+            agent.pathsChanged();
+        }
     }
 
     void receive(long from, FrameType type, byte[] frame) {
@@ -81,7 +88,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         } else {
             parts.orders().receive(frame);
         }
-        agent.pathsChanged();
+        wakeLoop();
     }
 
     /** Runs {@code onlink forget --yes}. */
@@ -95,7 +102,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         if (listed.from(0).ended()) {
             world.log(() -> host + " lists " + listed.from(0).lines());
             coordinator.forget(listed, KnownNode.NONE, new Transcript());
-            agent.pathsChanged();
+            wakeLoop();
         } else {
             after(Duration.ofMillis(100), () -> confirm(listed));
         }
@@ -104,7 +111,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
     /** Runs {@code onlink remove NAME --keep-key}. */
     void remove(NodeName name) {
         coordinator.remove(name, KnownNode.NONE, Coordinator.Then.KEEP, new Transcript());
-        agent.pathsChanged();
+        wakeLoop();
     }
 
     @Override

@@ -95,6 +95,7 @@ public final class Agent {
             now = context.clock.getAsLong();
             EventQueue.Batch batch = context.events.take(due - now, pause(now));
             if (batch.leave() || batch.stop()) {
+                context.register.storeChanges();
                 return batch.leave();
             }
             measureLag(batch, due);

@@ -1,19 +1,21 @@
 package io.onlink.core.mesh;
 
+import io.onlink.base.key.NodeKey;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * Everything that gossip knows about the members at one time.
+ * A snapshot has everything that gossip knows about the members at one time.
  *
- * @param alive advertisements of all members that gossip considers alive, suspects included, without this node; several may
- *     have the same name
+ * @param alive the advertisements of all other members that gossip considers alive, suspects included; several may have
+ *     the same name
  * @param left boot ids of members that have announced their leave
  * @param malformed members whose advertisement could not be decoded
  * @param complete whether another member has sent its complete member list, or there is no other seed to ask
- * @param leaveTokens of those that have left, by boot id, in hexadecimal
+ * @param leaveTokens the secrets that members have revealed to prove their leaves, by boot id, in hexadecimal
  */
 public record MembershipSnapshot(
         List<Advertisement> alive,
@@ -21,7 +23,7 @@ public record MembershipSnapshot(
         List<Malformed> malformed,
         boolean complete,
         Map<Long, String> leaveTokens) {
-    /** Before the first news. */
+    /** This empty snapshot stands in until gossip has reported anything. */
     public static final MembershipSnapshot NONE = new MembershipSnapshot(List.of(), Set.of(), List.of(), false);
 
     public MembershipSnapshot {
@@ -31,24 +33,28 @@ public record MembershipSnapshot(
         leaveTokens = Map.copyOf(leaveTokens);
     }
 
-    /** Without leave tokens. */
+    /** Creates a snapshot in which no leave has a proof. */
     public MembershipSnapshot(List<Advertisement> alive, Set<Long> left, List<Malformed> malformed, boolean complete) {
         this(alive, left, malformed, complete, Map.of());
     }
 
-    /** Whether this run has left. If it has a node key, the token must be the one that its boot id was made from. */
-    public boolean provesLeave(Advertisement run) {
-        return left.contains(run.boot())
-                && run.key()
-                        .map(key -> key.bootOf(HexFormat.of().parseHex(leaveTokens.getOrDefault(run.boot(), "")))
-                                == run.boot())
-                        .orElse(true);
+    /** Returns whether the agent that has made this claim has announced its leave, with a valid proof. */
+    public boolean provesLeave(Advertisement claim) {
+        return provesLeave(claim.boot(), claim.key());
+    }
+
+    /** Returns whether an agent has left. With a node key, its secret must be the one that its boot id is made from. */
+    public boolean provesLeave(long boot, Optional<NodeKey> key) {
+        if (!left.contains(boot)) {
+            return false;
+        }
+        return key.isEmpty() || key.get().bootOf(HexFormat.of().parseHex(leaveTokens.getOrDefault(boot, ""))) == boot;
     }
 
     /**
-     * A member with an invalid advertisement.
+     * This member has sent an advertisement that cannot be decoded.
      *
-     * @param member gossip's name for it, printable and at most 128 characters
+     * @param member gossip's name for the member, printable and at most 128 characters
      * @param reason what is wrong with the advertisement
      */
     public record Malformed(String member, String reason) {}

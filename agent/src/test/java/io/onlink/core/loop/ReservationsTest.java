@@ -12,7 +12,9 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.member.HeldSubnets;
+import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Reachability;
+import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
@@ -105,7 +107,7 @@ class ReservationsTest {
                 a.step(3600);
                 a.register.forget(List.of(B.name()));
             }
-            case "remove" -> a.register.remove(List.of(B.name()));
+            case "remove" -> a.register.remove(new Removal(KnownNode.of(B, 0), KnownNode.NONE));
             case "deleted Node" -> a.events.deleted(B);
             default -> {}
         }

@@ -13,15 +13,18 @@ final class HostRecord {
     /** The flag says that the mesh expects this host back whenever the host has no routes. */
     boolean expected;
 
-    /** The host has routes here, because it is an alive or silent peer. */
-    boolean routed;
-
     /** Gossip hears the host's agent. */
     boolean heard;
 
-    /** This is the host's last claim. It is null if this agent has seen no claim of the host since its own start. */
+    /** This is the host's claim while the host has routes here, and null otherwise. */
     @Nullable
     Advertisement claim;
+
+    /** The host's agent had this boot id in its last claim. It is 0 if this agent has seen no claim since its start. */
+    long boot;
+
+    /** The register numbers the losses of hosts, and this is the number of this host's last loss. */
+    long lossNumber;
 
     /** The host gets these subnets again when it chooses a subnet, unless another host has taken them. */
     List<Prefix> lastSubnets = List.of();
@@ -45,11 +48,11 @@ final class HostRecord {
 
     /** Returns whether the host has no routes, and the mesh waits for it. */
     boolean isGone() {
-        return expected && !routed;
+        return expected && claim == null;
     }
 
     /** Returns whether the host has no routes, and the mesh does not wait for it. */
     boolean isFormer() {
-        return !expected && !routed;
+        return !expected && claim == null;
     }
 }

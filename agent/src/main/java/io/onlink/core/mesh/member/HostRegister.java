@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -81,7 +82,6 @@ public final class HostRegister {
     private final InstantSource clock;
     private final Listener listener;
 
-    /** The map has a record for each host. A lost host moves to the end, so the oldest losses come first. */
     private final Map<NodeName, HostRecord> records;
 
     private final Map<NodeName, Cause> ended = new HashMap<>();
@@ -89,6 +89,7 @@ public final class HostRegister {
     private @Nullable Advertisement self;
     private @Nullable ReservedSubnets reserved;
     private List<DeadHost> deaths = List.of();
+    private long losses;
     private boolean changed = true;
 
     /** Continues with the stored records. A host that is {@code removed} is not expected, whatever the files say. */
@@ -127,17 +128,17 @@ public final class HostRegister {
         } else if (!sameKey && !host.isFormer()) {
             listener.keyChanged(host.node, node);
         }
-        if (heard && (!host.heard || host.claim == null || host.claim.boot() != claim.boot())) {
+        if (heard && (!host.heard || host.boot != claim.boot())) {
             arrived.add(claim.name());
         }
-        if (claim.isEphemeral() && (host.expected || !host.routed)) {
+        if (claim.isEphemeral() && (host.expected || host.claim == null)) {
             release(host, seconds());
         } else if (!claim.isEphemeral() && (heard || isNew)) {
             host.expected = true;
         }
         host.node = node;
         host.claim = claim;
-        host.routed = true;
+        host.boot = claim.boot();
         host.heard = heard;
         host.death = null;
         host.saidToHaveLeft &= !heard;
@@ -151,7 +152,7 @@ public final class HostRegister {
         HostRecord host = records.get(name);
         if (host != null && host.expected) {
             host.reserved = subnets;
-            moveToEnd(host);
+            numberLoss(host);
         }
     }
 
@@ -171,10 +172,10 @@ public final class HostRegister {
         } else if (cause.isDeath() && !host.saidToHaveLeft && host.claim != null) {
             host.death = DeadHost.of(host.claim, Instant.ofEpochSecond(seconds()));
         }
-        host.routed = false;
+        host.claim = null;
         host.heard = false;
         arrived.remove(name);
-        moveToEnd(host);
+        numberLoss(host);
         return host.expected;
     }
 
@@ -183,10 +184,10 @@ public final class HostRegister {
         if (gossip.left().isEmpty()) {
             return;
         }
-        for (HostRecord host : all().filter(one -> !one.routed).toList()) {
-            if (host.claim != null && gossip.provesLeave(host.claim)) {
+        for (HostRecord host : records.values()) {
+            if (host.claim == null && host.boot != 0 && gossip.provesLeave(host.boot, host.node.key())) {
                 end(host, Cause.LEFT, 0);
-                host.claim = null;
+                host.boot = 0;
                 host.lastSubnets = List.of();
             }
         }
@@ -199,8 +200,8 @@ public final class HostRegister {
      * @param trusted whether the report ends the wait for a host. Otherwise the host only does not count as dead
      */
     public synchronized void saidToHaveLeft(Set<Long> boots, boolean trusted) {
-        for (HostRecord host : List.copyOf(records.values())) {
-            if (!host.heard && host.claim != null && boots.contains(host.claim.boot())) {
+        for (HostRecord host : records.values()) {
+            if (!host.heard && host.boot != 0 && boots.contains(host.boot)) {
                 host.saidToHaveLeft = true;
                 host.death = null;
                 change();
@@ -209,6 +210,7 @@ public final class HostRegister {
                 }
             }
         }
+        store();
     }
 
     /** Stops expecting these hosts back, unless gossip hears them. A silent host keeps its routes for now. */
@@ -222,22 +224,25 @@ public final class HostRegister {
         store();
     }
 
-    /** Takes out hosts that were removed, or left behind by a change of the mesh key. The loop ends their routes. */
-    public synchronized void remove(Collection<NodeName> names) {
-        for (NodeName name : names) {
-            HostRecord host = records.get(name);
-            if (host != null && !host.isFormer()) {
-                end(host, Cause.REMOVED, 0);
-                lost(name, Cause.REMOVED);
-            }
+    /** Takes a removed host out, unless a new installation has its name by now. The loop then ends its routes. */
+    public synchronized void remove(Removal removal) {
+        HostRecord host = records.get(removal.node().name());
+        if (host != null && !host.isFormer() && removal.covers(host.node)) {
+            takeOut(host);
+            store();
         }
+    }
+
+    /** Takes out the hosts that a change of the mesh key has left behind. No former host has the present key then. */
+    public synchronized void keyRetired(Collection<NodeName> leftBehind) {
+        leftBehind.stream().map(records::get).filter(Objects::nonNull).forEach(this::takeOut);
+        all().filter(HostRecord::isFormer).forEach(host -> host.lostAt = 0);
         store();
     }
 
-    /** Notes that the mesh key was changed, so no former host has the present key. */
-    public synchronized void keyRetired() {
-        records.values().stream().filter(HostRecord::isFormer).forEach(host -> host.lostAt = 0);
-        store();
+    private void takeOut(HostRecord host) {
+        end(host, Cause.REMOVED, 0);
+        lost(host.node.name(), Cause.REMOVED);
     }
 
     /** Deletes all records when this host leaves, because it may join another mesh next. */
@@ -250,7 +255,7 @@ public final class HostRegister {
     private void end(HostRecord host, Cause cause, long lostAt) {
         if (host.isGone()) {
             ended.put(host.node.name(), cause);
-            moveToEnd(host);
+            numberLoss(host);
         }
         release(host, lostAt);
     }
@@ -263,9 +268,8 @@ public final class HostRegister {
         change();
     }
 
-    private void moveToEnd(HostRecord host) {
-        records.remove(host.node.name());
-        records.put(host.node.name(), host);
+    private void numberLoss(HostRecord host) {
+        host.lossNumber = ++losses;
         change();
     }
 
@@ -294,7 +298,7 @@ public final class HostRegister {
         Set<Ipv4> ofLasting = new HashSet<>();
         Set<Ipv4> inUse = new HashSet<>();
         for (HostRecord host : records.values()) {
-            if (host.routed && host.claim != null) {
+            if (host.claim != null) {
                 inUse.add(host.claim.address().reachedAt());
             }
             if (host.heard && host.expected) {
@@ -352,7 +356,7 @@ public final class HostRegister {
         }
     }
 
-    /** Stores the records soon if they have changed. The loop calls this method after each pass. */
+    /** Stores the records soon if they have changed. The loop calls this method after each pass, and at its end. */
     public synchronized void storeChanges() {
         if (changed || deaths.size() != dead().size()) {
             store();
@@ -361,14 +365,21 @@ public final class HostRegister {
     }
 
     private void store() {
-        List<HostRecord> gone = all().filter(HostRecord::isGone).toList();
+        List<HostRecord> gone = byLoss(HostRecord::isGone);
         long excess = all().filter(host -> host.expected).count() - MAX_HOSTS;
         gone.stream().limit(Math.max(0, excess)).forEach(host -> release(host, 0));
-        List<HostRecord> former = all().filter(HostRecord::isFormer).toList();
+        List<HostRecord> former = byLoss(HostRecord::isFormer);
         former.subList(0, Math.max(0, former.size() - MAX_FORMER)).forEach(host -> records.remove(host.node.name()));
         deaths = listed(gone.stream().map(host -> host.death).filter(Objects::nonNull));
-        reserved = null;
-        files.write(records.values(), reserved().oldestFirst(), deaths);
+        // The expected hosts stay in the order of their joins, so that a death does not rewrite their long file.
+        files.nodes()
+                .keep()
+                .accept(all().filter(host -> host.expected)
+                        .map(host -> host.node)
+                        .toList());
+        files.former().keep().accept(lines(byLoss(host -> !host.expected)));
+        files.reserved().keep().accept(reserved().oldestFirst());
+        files.dead().keep().accept(deaths);
     }
 
     /** Returns whether the mesh waits for this host whenever the host has no routes. */
@@ -413,12 +424,16 @@ public final class HostRegister {
     }
 
     private static Entry entry(HostRecord host) {
-        return new Entry(host.node, host.routed ? host.claim : null, host.heard);
+        return new Entry(host.node, host.claim, host.heard);
     }
 
     /** Returns the hosts that have no routes and are not expected back, beginning with the earliest loss. */
     public synchronized List<FormerHost> former() {
-        return all().filter(HostRecord::isFormer)
+        return lines(byLoss(HostRecord::isFormer));
+    }
+
+    private static List<FormerHost> lines(List<HostRecord> hosts) {
+        return hosts.stream()
                 .map(host -> new FormerHost(host.node, host.lostAt))
                 .toList();
     }
@@ -427,7 +442,7 @@ public final class HostRegister {
     public synchronized ReservedSubnets reserved() {
         if (reserved == null) {
             List<Reserved> all = new ArrayList<>();
-            for (HostRecord host : records.values()) {
+            for (HostRecord host : byLoss(one -> !one.reserved.isEmpty())) {
                 host.reserved.forEach(subnet -> all.add(new Reserved(host.node.name(), host.node.nodeIp(), subnet)));
             }
             reserved = new ReservedSubnets(all.subList(Math.max(0, all.size() - MAX_RESERVED), all.size()));
@@ -446,6 +461,12 @@ public final class HostRegister {
         List<NodeName> names = List.copyOf(arrived);
         arrived.clear();
         return names;
+    }
+
+    private List<HostRecord> byLoss(Predicate<HostRecord> which) {
+        return all().filter(which)
+                .sorted(Comparator.comparingLong(host -> host.lossNumber))
+                .toList();
     }
 
     private Stream<HostRecord> all() {

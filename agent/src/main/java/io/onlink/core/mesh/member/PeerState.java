@@ -31,7 +31,8 @@ package io.onlink.core.mesh.member;
  * a key was deleted, and the peer shows no other   GONE               removed
  * the peer leaves, or a command removes it         FORMER             removed
  * the agent is silent, and its Node was deleted    FORMER             removed
- * a live node has the peer's node IP               FORMER             removed
+ * a lasting host has the peer's node IP            FORMER             removed
+ * a short-lived host has the peer's node IP        GONE               removed
  * a short-lived peer loses its routes              FORMER             removed
  * </pre>
  *

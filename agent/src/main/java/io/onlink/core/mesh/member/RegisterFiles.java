@@ -3,10 +3,7 @@ package io.onlink.core.mesh.member;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.member.ReservedSubnets.Reserved;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -24,9 +21,12 @@ public record RegisterFiles(
      */
     Map<NodeName, HostRecord> read(Predicate<KnownNode> removed) {
         Map<NodeName, HostRecord> records = new LinkedHashMap<>();
+        // The lines are in the order of the losses, and all stored losses precede those of this start.
+        long number = Long.MIN_VALUE;
         for (FormerHost line : former.last()) {
             HostRecord host = new HostRecord(line.node());
             host.lostAt = line.lostAt();
+            host.lossNumber = number++;
             records.put(line.node().name(), host);
         }
         for (KnownNode line : nodes.last()) {
@@ -39,9 +39,7 @@ public record RegisterFiles(
             if (host != null && host.expected) {
                 host.reserved = Stream.concat(host.reserved.stream(), Stream.of(line.subnet()))
                         .toList();
-                // The order of the records gives the age of the reservations.
-                records.remove(line.owner());
-                records.put(line.owner(), host);
+                host.lossNumber = number++;
             }
         }
         for (DeadHost line : dead.last()) {
@@ -51,22 +49,5 @@ public record RegisterFiles(
             }
         }
         return records;
-    }
-
-    /** Stores the records soon. A file whose lines are unchanged is not written. */
-    void write(Collection<HostRecord> records, List<Reserved> reservations, List<DeadHost> deaths) {
-        List<KnownNode> expected = new ArrayList<>();
-        List<FormerHost> others = new ArrayList<>();
-        for (HostRecord host : records) {
-            if (host.expected) {
-                expected.add(host.node);
-            } else {
-                others.add(new FormerHost(host.node, host.lostAt));
-            }
-        }
-        nodes.keep().accept(expected);
-        former.keep().accept(others);
-        reserved.keep().accept(reservations);
-        dead.keep().accept(deaths);
     }
 }

@@ -190,11 +190,7 @@ public final class Recipient {
                 continue;
             }
             hosts.exclusions.add(removal, link.now());
-            NodeName name = removal.node().name();
-            Optional<Host> member = hosts.find(name);
-            if (member.isEmpty() || removal.covers(member.get().node())) {
-                hosts.register.remove(List.of(name));
-            }
+            hosts.register.remove(removal);
             listener.removed(removal, sender.name());
         }
         if (problem.isPresent()) {
@@ -303,9 +299,8 @@ public final class Recipient {
         List<NodeName> left = OrderCodec.names(order.getLeftBehind());
         Set<NodeName> kept = new HashSet<>(vouched == null ? names() : vouched);
         left.forEach(kept::remove);
+        hosts.register.keyRetired(left);
         hosts.exclusions.keepOnly(kept);
-        hosts.register.remove(left);
-        hosts.register.keyRetired();
         listener.keysChanged("retired all mesh keys but " + key, sender.name());
     }
 

@@ -66,6 +66,25 @@ class HostRegisterTest {
     }
 
     @Test
+    void removalSparesANewInstallationWithTheSameName() {
+        hear(newInstallation(), 10);
+        register.remove(new Removal(KnownNode.of(b, 10), KnownNode.NONE));
+
+        assertThat(register.expects(b.name())).isTrue();
+    }
+
+    @Test
+    void deathLeavesTheFileOfExpectedHostsUnchanged() {
+        Advertisement c = Claims.one("c 172.16.0.3 10.42.3.0/24");
+        Registers.hear(register, List.of(b, c));
+        List<KnownNode> before = files.nodes;
+        hear(c, 10);
+
+        assertThat(register.gone()).hasSize(1);
+        assertThat(files.nodes).isEqualTo(before);
+    }
+
+    @Test
     void reservationsKeepTheirOrderAcrossARestart() {
         Advertisement c = Claims.one("c 172.16.0.3 10.42.3.0/24");
         Registers.hear(register, List.of(b, c));
