@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Starts random faults at random times and ends all of them at {@link Plan#faultsEnd}. Each run uses a random subset of
- * the kinds of faults, so that some runs repeat a few kinds often.
+ * This class starts random faults at random times and ends all of them at {@link Plan#faultsEnd}. Each simulation uses
+ * a random subset of the kinds of faults, so that some simulations repeat a few kinds often.
  */
 final class Faults {
     private static final long SECOND = VirtualTime.SECOND;
@@ -61,7 +61,10 @@ final class Faults {
         world.time().at(world.plan().faultsEnd(), this::endAll);
     }
 
-    /** All names of such a run have the same hash, so the new host tries the subnet of the host that is off. All members restart before. */
+    /**
+     * Switches a host off, restarts all other agents, and then starts a new host. All host names of this simulation
+     * have the same hash, so the new host tries to take the subnet of the host that is off.
+     */
     private void newHostDuringOutage() {
         SimHost off = world.hosts().get(1);
         SimHost newcomer = world.hosts().get(world.hosts().size() - 1);
@@ -77,7 +80,10 @@ final class Faults {
         });
     }
 
-    /** Its host is declared dead, and has to return by itself: no member can contact it. */
+    /**
+     * Cuts off the last host for 90 s, so that the members declare it dead. The host has to rejoin by itself, because
+     * no member can contact it behind its NAT router.
+     */
     private void cutLastHome() {
         SimHost last = world.hosts().get(world.hosts().size() - 1);
         for (SimHost other : world.hosts().subList(0, last.number - 1)) {
@@ -111,12 +117,11 @@ final class Faults {
         });
     }
 
-    /** Whether the time for faults is over. */
     boolean areOver() {
         return world.time().now() >= world.plan().faultsEnd();
     }
 
-    /** Ends a fault after a random time, mostly a short one, and at {@link Plan#faultsEnd} at the latest. */
+    /** Ends a fault after a random delay, which is mostly short, and at {@link Plan#faultsEnd} at the latest. */
     void scheduleEnd(Runnable ending) {
         long longest = List.of(1L, 5L, 40L, 150L).get(random.nextInt(4)) * SECOND;
         scheduleEnd(random.nextLong(longest / 20, longest), ending);

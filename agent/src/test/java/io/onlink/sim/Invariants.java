@@ -17,12 +17,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What must hold during a run. All times are virtual.
+ * This class checks the invariants that must hold during a simulation. All times are virtual.
  *
  * <p>"Healthy" means: an agent that runs and is not paused; a path that is open both ways; a kernel that only the agent
  * has changed; a network that loses at most a fifth of the packets and delays them by at most 300 ms.
  *
- * <p>I2, I8 and I13 check the table of {@link io.onlink.core.mesh.member.PeerState}: I2 the removals, I8 the routes that stay.
+ * <p>I2, I8 and I13 check the table of {@link io.onlink.core.mesh.member.PeerState}. I2 checks that routes are removed,
+ * and I8 checks that routes stay.
  *
  * <ul>
  *   <li>I1: two hosts have exactly the routes to one another after they have been healthy, and connected with one
@@ -94,7 +95,7 @@ final class Invariants {
     private static final long SETTLING_LIMIT = HOLD + 45 * SECOND;
     private static final Prefix UNDERLAY = Prefix.parse("172.16.0.0/16");
 
-    /** Receives the changes that an agent makes to its host. */
+    /** A watcher receives the changes that an agent makes to its host. */
     interface Watcher extends ModelKernel.Watcher, ModelGuard.Watcher {
         @Override
         void violated(String what);
@@ -139,12 +140,12 @@ final class Invariants {
         }
     }
 
-    /** Called when a malicious member sends false messages. They may cause routes to hosts that do not exist. */
+    /** Records that a malicious member has sent false messages, which may cause routes to hosts that do not exist. */
     void falseMessageSent() {
         lastFalseMessage = now();
     }
 
-    /** Time since the last false message. */
+    /** Returns the time since a malicious member last sent a false message. */
     long sinceFalseMessage() {
         return now() - lastFalseMessage;
     }
@@ -153,7 +154,7 @@ final class Invariants {
         return world.time().now();
     }
 
-    /** Called when an agent considers its view complete for the first time. */
+    /** Checks that an agent knows all healthy peers when it first considers its list of members complete (I12). */
     void firstCompleteView(SimHost host, Set<NodeName> known) {
         if (!world.plan().broken() && world.network().isConnectedFor(RECOVERY)) {
             world.hosts().stream()
@@ -173,7 +174,7 @@ final class Invariants {
         }
     }
 
-    /** Called when a host has chosen a subnet, before it creates its tunnel. */
+    /** Checks that the subnet that a host has just chosen is free. The host has not yet created its tunnel. */
     void subnetChosen(SimHost host, Prefix subnet) {
         chosenAt.put(host, now());
         subnetChecks.chosen(host, subnet, other -> couldObject(other, host));
@@ -188,8 +189,8 @@ final class Invariants {
                 violated("I14: " + host + " chooses " + subnet + ", but " + other + " has " + other.subnets);
             }
             other.kernel.gateways().forEach((dst, gateway) -> {
-                // A route that a fault has redirected leads to no host, so it reserves nothing. Nor does that of an
-                // absent host.
+                // A route that a fault has redirected leads to no host, so it reserves no subnet. The /32 route for
+                // probes to an absent host reserves no subnet either.
                 if (subnet.overlaps(dst)
                         && !dst.isSingleAddress()
                         && !gateway.equals(host.ip)
@@ -261,7 +262,7 @@ final class Invariants {
         };
     }
 
-    /** Called after each change of a state or policy. Only agents make those. */
+    /** Checks the invariants after each change of an IPsec state or policy. Only agents make such changes. */
     void ipsecChanged(SimHost host) {
         world.log(() -> host + " has IPsec policies: " + host.ipsec.policies().size() + ", states: "
                 + host.ipsec.states().size());
@@ -275,7 +276,7 @@ final class Invariants {
         encryptionChecks.changed(host);
     }
 
-    /** Called when a host has lost all kernel state. */
+    /** Tells the checks that a host has lost all kernel state. */
     void rebooted(SimHost host) {
         guardChecks.changed(host, false);
         encryptionChecks.rebooted(host);
@@ -314,7 +315,7 @@ final class Invariants {
         }
     }
 
-    /** The hosts of a routing loop for the prefix, or an empty set if there is none. */
+    /** Returns the hosts that form a routing loop for the prefix, or an empty set if there is no loop. */
     private Set<SimHost> loop(SimHost start, Prefix dst) {
         Set<SimHost> seen = new LinkedHashSet<>();
         SimHost at = start;
@@ -329,8 +330,8 @@ final class Invariants {
     }
 
     /**
-     * Checks for loops that last. Two false claims can make two hosts route a prefix without an owner to one another,
-     * if each host knows only one claim. This ends when both hosts know both claims.
+     * Checks for routing loops that persist. Two false claims can make two hosts route a prefix without an owner to one
+     * another, if each host knows only one claim. Such a loop ends when both hosts know both claims.
      */
     private void checkLoops(SimHost host) {
         for (Prefix dst : host.kernel.gateways().keySet()) {
@@ -356,7 +357,7 @@ final class Invariants {
         return Objects.requireNonNull(host.agent);
     }
 
-    /** Whether a healthy seed has a healthy path to both hosts. */
+    /** Returns whether a healthy seed has a healthy path to both hosts. */
     private boolean shareHealthySeed(SimHost a, SimHost b) {
         return world.hosts().subList(0, world.plan().seedHosts()).stream()
                 .anyMatch(seed -> seed.agentHealth.healthyFor(now()) >= RECOVERY
@@ -364,7 +365,7 @@ final class Invariants {
                         && (seed == b || world.network().path(b, seed).healthyFor(now()) >= RECOVERY));
     }
 
-    /** Records since when the peer's host has not answered the host: at all, and through the tunnel. */
+    /** Records since when the peer has not answered the host at all, and since when not through the tunnel. */
     private void recordAnswers(SimHost host, SimHost peer) {
         List<SimHost> pair = List.of(host, peer);
         record(silentSince, pair, world.network().answers(host, peer));
@@ -383,7 +384,7 @@ final class Invariants {
         return now() - since.getOrDefault(List.of(host, peer), now());
     }
 
-    /** Checks what must hold at any time. */
+    /** Checks the invariants that must hold at any time. */
     void check() {
         if (world.plan().broken()) {
             new BrokenPairs(world).check();
@@ -428,7 +429,7 @@ final class Invariants {
             return;
         }
         long downFor = peer.agentHealth.unhealthyFor(now());
-        // A host that was cut off during the peer's whole last run keeps the claim of the run before.
+        // A host that was cut off from the peer's last start until its leave still has the peer's earlier claim.
         boolean knowsOfLeave =
                 peer.left && agentOf(host).knowsBoot(peer.leftBoot) && couldPassOnLeave(host, peer, downFor + RECOVERY);
         boolean silent = durationOf(silentSince, host, peer) > DETECTION;
@@ -440,7 +441,7 @@ final class Invariants {
         boolean steady = world.network().withinLimits.healthyFor(now()) > bound
                 && host.agentHealth.healthyFor(now()) > bound + HOLD
                 && agentOf(host).completeFor() > bound + HOLD
-                // An agent that started later did not receive the leave. Its limit starts when its isolation ends.
+                // An agent that started after the leave has missed it. Its time limit starts when its isolation ends.
                 && (agentOf(host).completeFor() > downFor || agentOf(host).notIsolatedFor() > bound + HOLD);
         boolean noFalseMessage = sinceFalseMessage() > bound + HOLD + RECOVERY;
         if (expired && hasRoute && steady && noFalseMessage && !mayBeIsolated(host, peer, bound)) {
@@ -451,7 +452,10 @@ final class Invariants {
         }
     }
 
-    /** Whether the route leads to another host that chose this subnet too, and that is alive or was lost less than a hold ago. */
+    /**
+     * Returns whether the route leads to another host that has chosen the same subnet, and that is alive or was lost
+     * less than the hold time ago.
+     */
     private boolean isHeldForFormerOwner(SimHost host, Prefix subnet, Map<Prefix, Ipv4> routes) {
         return world.hosts().stream()
                 .filter(owner -> owner.subnets.contains(subnet) && owner.ip.equals(routes.get(subnet)))
@@ -460,8 +464,8 @@ final class Invariants {
     }
 
     /**
-     * Whether a third host could pass on the news about the peer: it reached the peer for that time, and reaches the
-     * host.
+     * Returns whether a third host could tell the host that the peer has left. The third host must have reached the
+     * peer for the last {@code length} nanoseconds, and must reach the host.
      */
     private boolean couldPassOnLeave(SimHost host, SimHost peer, long length) {
         return world.hosts().stream()
@@ -472,7 +476,7 @@ final class Invariants {
                         && world.network().path(other, host).healthyFor(now()) >= RECOVERY);
     }
 
-    /** Whether the host may have heard no other node for that time. */
+    /** Returns whether the host may have heard no node besides the peer in the last {@code bound} nanoseconds. */
     private boolean mayBeIsolated(SimHost host, SimHost peer, long bound) {
         return world.hosts().stream()
                 .noneMatch(other -> other != host
@@ -525,8 +529,8 @@ final class Invariants {
     }
 
     /**
-     * Whether the last running agent may keep routes. It cannot tell that the others are dead if it lost three at once
-     * or has just started.
+     * Returns whether the last running agent may keep its routes. The agent cannot tell that its peers are dead if it
+     * has lost three peers at once or has just started.
      */
     private boolean mayAssumeIsolation(SimHost host) {
         SimAgent agent = agentOf(host);
@@ -534,8 +538,8 @@ final class Invariants {
     }
 
     /**
-     * Whether the prefix is the peer's, or part of a false claim with the peer's tunnel address. The peer's kernel answers for
-     * that claim too, and without an agent nothing refutes it.
+     * Returns whether the prefix belongs to the peer, or to a false claim that covers the peer's tunnel address. The
+     * peer's kernel answers probes for such a claim too, and without an agent the peer cannot refute the claim.
      */
     private static boolean isClaimedFor(SimHost host, SimHost peer, Prefix dst) {
         NodeName owner = host.kernel.gateways().keySet().stream()
@@ -549,7 +553,7 @@ final class Invariants {
                         && owner.equals(agentOf(host).agent().owner(dst)));
     }
 
-    /** Checks what must hold at the end of a run. */
+    /** Checks the invariants that must hold at the end of a simulation. */
     void checkEnd() {
         if (!violations.isEmpty() || world.plan().broken()) {
             return;

@@ -14,19 +14,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** This class checks I21 of {@link Invariants}. It knows from the events alone which hosts the mesh should expect. */
+/**
+ * This class checks that all agents agree on which hosts the mesh expects back (I21 of {@link Invariants}). It derives
+ * the right answer from the simulated events alone.
+ */
 final class LifeChecks {
     private final World world;
 
-    /** These lasting hosts have died, and nothing has ended the wait for them. Each has its last address. */
+    /** The mesh still waits for these dead hosts, which are not ephemeral. Each name maps to its last address. */
     private final Map<NodeName, Ipv4> dead = new TreeMap<>();
 
     private final Set<NodeName> names = new TreeSet<>();
 
-    /** A host cannot know the state of these names, because it was out of the mesh for a whole episode of theirs. */
+    /** Each host maps to the names whose state it cannot know, because it was out of the mesh when they changed. */
     private final Map<SimHost, Set<NodeName>> missed = new HashMap<>();
 
-    /** Something has happened to these names in the present episode. */
+    /** The hosts with these names were running or had an event since the last check. */
     private final Set<NodeName> changed = new HashSet<>();
 
     LifeChecks(World world) {
@@ -50,7 +53,10 @@ final class LifeChecks {
         dead.remove(host.name);
     }
 
-    /** The command asks all members for their gone hosts, so it also ends the waits that a member has missed. */
+    /**
+     * Records an {@code onlink forget}. The command asks all members for their gone hosts, so it also corrects a
+     * running member that has missed an event.
+     */
     void allAreForgotten() {
         changed.addAll(names);
         dead.clear();
@@ -65,7 +71,7 @@ final class LifeChecks {
         return missed.computeIfAbsent(host, any -> new HashSet<>());
     }
 
-    /** Compares the registers of all running agents with the events. Call it when the network is whole again. */
+    /** Compares each running agent's register of hosts with the events. The network must have healed before. */
     void check() {
         List<SimHost> running = world.hosts().stream().filter(SimHost::running).toList();
         Set<NodeName> expected = new TreeSet<>();

@@ -8,10 +8,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * This class plays the whole lives of hosts, in episodes of a minute. In each episode one event happens to one host,
- * while other hosts are cut off, frozen, stopped or switched off. {@link LifeChecks} then compares the registers.
+ * This class simulates the life cycles of hosts, in episodes of a minute. In each episode one host joins, leaves, dies
+ * or has a similar event, while other hosts are cut off, frozen, stopped or switched off. {@link LifeChecks} then
+ * checks which hosts each agent expects back.
  *
- * <p>The first host is the seed, and runs the commands. Nothing happens to that host.
+ * <p>The first host is the seed, and runs the commands. Nothing happens to the first host.
  */
 final class Lives {
     static final int EPISODES = 6;
@@ -62,14 +63,17 @@ final class Lives {
         return world.hosts().stream().skip(1).filter(which).toList();
     }
 
-    /** Keeps one or more of the hosts from seeing what happens. Returns the task that ends the disturbance. */
+    /** Keeps one or more observers from seeing the next event. Returns the task that ends the disturbance. */
     private Runnable disturb(List<SimHost> observers) {
         SimHost host = observers.get(random.nextInt(observers.size()));
         int kind = random.nextInt(7);
         if (kind > 3) {
-            return split(observers.stream().filter(one -> one == host || random.nextBoolean()).toList());
+            return split(observers.stream()
+                    .filter(one -> one == host || random.nextBoolean())
+                    .toList());
         }
-        world.log(() -> host + " is " + List.of("frozen", "stopped", "off", "without its link").get(kind));
+        world.log(() -> host + " is "
+                + List.of("frozen", "stopped", "off", "without its link").get(kind));
         switch (kind) {
             case 0 -> {
                 host.pause();
@@ -94,7 +98,8 @@ final class Lives {
         world.log(() -> side + " are cut off");
         List<Runnable> repairs = new ArrayList<>();
         for (SimHost inside : side) {
-            for (SimHost outside : world.hosts().stream().filter(one -> !side.contains(one)).toList()) {
+            for (SimHost outside :
+                    world.hosts().stream().filter(one -> !side.contains(one)).toList()) {
                 world.network().cut(inside, outside);
                 world.network().cut(outside, inside);
                 repairs.add(() -> world.network().restore(inside, outside));
@@ -149,7 +154,7 @@ final class Lives {
 
     private void remove(SimHost host) {
         world.log(() -> "onlink remove " + host);
-        // The other invariants let the routes of a removed host go, as after a leave.
+        // The host is marked as having left, so that the other invariants allow the removal of its routes.
         host.left = true;
         host.leftAt = world.time().now();
         banned.add(host);
@@ -157,7 +162,10 @@ final class Lives {
         checks.isRemoved(host);
     }
 
-    /** The newcomer starts before, while or after the members find the dead host silent. */
+    /**
+     * Switches the host off, and gives its address to a new host. The new host starts before, while or after the
+     * members detect the failure.
+     */
     private void dieAndPassAddressOn(SimHost host) {
         die(host);
         world.time().in(random.nextLong(8 * SECOND), () -> passAddressOn(host));

@@ -6,23 +6,26 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * The parameters of a run, drawn from its seed.
+ * A plan holds the parameters of one simulation, which are derived from a random seed.
  *
- * @param seed of all random numbers
- * @param hosts number of hosts, 2 to 50
- * @param seedHosts how many of them are seeds; these are the first ones
- * @param faultPeriod mean time between two faults, in nanoseconds
- * @param length of the run, in nanoseconds of virtual time
- * @param auto whether all hosts choose their subnets themselves
- * @param broken whether some pairs never reach each other again, and hosts relay; see {@link BrokenPairs}
- * @param nat whether the cause is shared NAT; see {@link HomeRouters}
+ * @param seed All random numbers are derived from this seed.
+ * @param hosts The mesh has this many hosts, from 2 to 50.
+ * @param seedHosts This many hosts, counted from the first host, are gossip seeds.
+ * @param faultPeriod Two faults are this many nanoseconds apart on average.
+ * @param length The simulation lasts this many nanoseconds of virtual time.
+ * @param auto If true, all hosts choose their subnets themselves.
+ * @param broken If true, some pairs of hosts lose their direct path for good, and hosts relay; see {@link BrokenPairs}.
+ * @param nat If true, shared NAT is what breaks the direct paths; see {@link HomeRouters}.
  */
 record Plan(
         long seed, int hosts, int seedHosts, long faultPeriod, long length, boolean auto, boolean broken, boolean nat) {
-    /** A run with this period has the episodes of {@link Lives} in place of random faults. */
+    /** This value of {@code faultPeriod} selects the episodes of {@link Lives} in place of random faults. */
     private static final long EPISODES = -1;
 
-    /** Time after the last fault: a hold, a detection, a resync, and a time without any write. */
+    /**
+     * A simulation continues this long after the last fault. The time covers the route hold time, the detection of a
+     * failure, a resync, and a period in which no agent may change its kernel.
+     */
     static final long SETTLING_TIME = 150 * VirtualTime.SECOND;
 
     static final long TEN_MINUTES = 600 * VirtualTime.SECOND;
@@ -31,8 +34,8 @@ record Plan(
     private static final int MAX_HOSTS_WITH_ENCRYPTION = 8;
 
     /**
-     * A ten-minute run with at most that many hosts. Most runs are small: of 50 hosts at most, half of the runs have up
-     * to 4, a fifth have more than 16, and one in 20 has more than 37.
+     * Returns a plan for ten minutes with at most {@code maxHosts} hosts. Most meshes are small: with a limit of 50,
+     * half of the meshes have up to 4 hosts, a fifth have more than 16, and one in 20 has more than 37.
      */
     static Plan of(long seed, int maxHosts) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -46,7 +49,7 @@ record Plan(
         return x * x;
     }
 
-    /** A short run for tests: few hosts, and many faults in the first 90 seconds. */
+    /** Returns a short plan for unit tests, with few hosts and many faults in the first 90 seconds. */
     static Plan brief(long seed) {
         SplittableRandom random = new SplittableRandom(~seed);
         int hosts = Math.min(random.nextInt(2, 7), random.nextInt(2, 7));
@@ -62,12 +65,15 @@ record Plan(
                 false);
     }
 
-    /** The same run with {@code subnet: auto} on all hosts. */
+    /** Returns a copy of this plan in which all hosts have {@code subnet: auto}. */
     Plan withAutoSubnets() {
         return new Plan(seed, hosts, seedHosts, faultPeriod, length, true, false, false);
     }
 
-    /** A run with broken pairs, and 3 to {@code maxHosts} hosts. All are seeds, so that each finds its neighbours. */
+    /**
+     * Returns a plan with 3 to {@code maxHosts} hosts, in which some pairs have no direct path. All hosts are seeds, so
+     * that each host finds its neighbours.
+     */
     static Plan broken(long seed, int maxHosts) {
         SplittableRandom random = new SplittableRandom(seed);
         int hosts = Math.min(random.nextInt(3, maxHosts + 1), random.nextInt(4, maxHosts + 2));
@@ -82,23 +88,23 @@ record Plan(
                 false);
     }
 
-    /** Nine hosts that reach only the first one, which is the seed. There are no other faults. */
+    /** Returns a plan in which nine hosts reach only the first host, which is the seed. No other faults occur. */
     static Plan hub(long seed) {
         return new Plan(seed, 10, 1, 0, SETTLING_TIME, false, true, false);
     }
 
-    /** One or two public seeds, and up to {@code maxHosts} hosts in all. */
+    /** Returns a plan with up to {@code maxHosts} hosts. One or two are public seeds, and the rest are behind NAT. */
     static Plan nat(long seed, int maxHosts) {
         Plan any = broken(seed, maxHosts);
         return new Plan(seed, any.hosts, 1 + (int) (seed % 2), any.faultPeriod, any.length, false, true, true);
     }
 
-    /** Two public seeds and ten hosts behind shared NAT. There are no faults. */
+    /** Returns a plan without faults, with two public seeds and ten hosts behind shared NAT. */
     static Plan homes(long seed) {
         return new Plan(seed, 12, 2, 0, 75 * VirtualTime.SECOND, seed % 2 == 1, true, true);
     }
 
-    /** Returns a run in which the three to six hosts join, leave, die, return and are replaced. */
+    /** Returns a plan in which three to six hosts join, leave, die, return and are replaced. */
     static Plan lives(long seed) {
         long length = Lives.FIRST + Lives.EPISODES * Lives.EPISODE + SETTLING_TIME;
         return new Plan(seed, 3 + (int) (seed / 4 % 4), 1, EPISODES, length, false, false, false);
@@ -112,7 +118,7 @@ record Plan(
         return faultPeriod == 0;
     }
 
-    /** The word that selects such runs in {@link Simulation}. */
+    /** Returns the command-line argument that selects this kind of plan in {@link Simulation}. */
     String mode() {
         if (playsLives()) {
             return "lives";
@@ -123,7 +129,10 @@ record Plan(
         return auto ? "auto" : isCalm() ? "hub" : broken ? "broken" : "";
     }
 
-    /** Whether the hosts have other carriers than the tunnel: in four runs of ten, unless the mesh is large. */
+    /**
+     * Returns whether the hosts have other ways to carry packets than the IPIP tunnel. They have them in all plans with
+     * broken pairs, and for four random seeds of ten if the mesh is not large and the plan has no {@link Lives}.
+     */
     boolean hasCarriers() {
         if (playsLives()) {
             return false;
@@ -131,17 +140,20 @@ record Plan(
         return broken || (hosts <= MAX_HOSTS_WITH_CARRIERS && (seed % 10 == 3 || seed % 10 == 6 || encrypts()));
     }
 
-    /** Whether hosts encrypt: in two of these four runs, if the mesh is small. Each pair needs several key exchanges. */
+    /**
+     * Returns whether hosts encrypt, which they do for two random seeds of ten. Only small meshes encrypt, because each
+     * pair of hosts needs several key exchanges.
+     */
     boolean encrypts() {
         return !playsLives() && hosts <= MAX_HOSTS_WITH_ENCRYPTION && (seed % 10 == 5 || seed % 10 == 8);
     }
 
-    /** Prefix length of the subnets that hosts choose. The overlay, a /15, has at most four for each host. */
+    /** Returns the prefix length of the subnets that hosts choose. The /15 overlay has at most four per host. */
     int autoLength() {
         return 16 + 32 - Integer.numberOfLeadingZeros(hosts);
     }
 
-    /** When all faults are over, in nanoseconds. */
+    /** Returns the virtual time at which all faults end, in nanoseconds. */
     long faultsEnd() {
         return length - SETTLING_TIME;
     }

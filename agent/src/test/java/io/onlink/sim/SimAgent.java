@@ -53,20 +53,21 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an agent. The loop and the membership share one thread. The clock starts at a random value. Input that
- * arrives while the process is paused waits, as it would in the kernel.
+ * This class simulates an agent process from its start to its exit. The main loop and the gossip protocol share one
+ * thread. The clock starts at a random value. Input that arrives while the process is paused is queued, as it would be
+ * in the kernel.
  */
 final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Listener {
-    /** Number of datagrams that a socket buffers for a paused process. */
+    /** A socket buffers this many datagrams for a paused process. */
     private static final int SOCKET_BUFFER = 500;
 
-    /** More passes than this in a second mean that the loop spins. */
+    /** If the main loop makes more than this many passes in one second, it counts as spinning. */
     private static final int MAX_PASSES = 2000;
 
-    /** Delay between a change of the view and the write of its file. */
+    /** A state file is written this long after the first change of its content. */
     private static final long WRITE_DELAY = 5 * VirtualTime.SECOND;
 
-    /** Duration of a pass, including its requests to the kernel. */
+    /** A pass of the main loop, with its requests to the kernel, takes between this time and {@link #MAX_PASS}. */
     private static final long MIN_PASS = VirtualTime.MILLI;
 
     private static final long MAX_PASS = 6 * VirtualTime.MILLI;
@@ -83,13 +84,13 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private final Kernel kernel;
     private final SimUnreachable unreachable;
 
-    /** Null unless the host encrypts. */
+    /** This field is null unless the host encrypts and has a subnet. */
     private final @Nullable SimEncryption encryption;
 
-    /** Null while the agent looks for a subnet. */
+    /** This field is null while the agent looks for a subnet. */
     private final @Nullable SimPaths paths;
 
-    /** Only a run that plays whole lives has orders. */
+    /** This field is null unless the simulation plays {@link Lives}, which needs the forget and remove commands. */
     private final @Nullable SimOrders orders;
 
     private @Nullable Receiver receiver;
@@ -118,7 +119,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private long second;
     private int passes;
 
-    /** Whether it looks for a subnet, and ends when it has one. */
+    /** A searching agent only looks for a subnet, and exits when it has found a subnet. */
     private final boolean searching;
 
     SimAgent(World world, SimHost host, boolean searching) {
@@ -192,7 +193,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return true;
     }
 
-    /** What the daemon does before the tunnel. Returns false if the kernel fails. */
+    /**
+     * Sets up the unreachable routes and the encryption, as the daemon does before it creates the tunnel. Returns false
+     * if a kernel request fails.
+     */
     private boolean protect() {
         try {
             unreachable.install(kernel);
@@ -240,7 +244,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return register;
     }
 
-    /** Called when the result of a probe or the encryption of a pair has changed. */
+    /** Wakes the main loop, for example when the result of a probe or the encryption with a peer has changed. */
     void pathsChanged() {
         agent.pathsChanged();
         schedulePass(0);
@@ -267,7 +271,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                 () -> host.kernel.gateways().keySet());
     }
 
-    /** A state file like {@code PeerCacheFile} and {@code RejoinFile}: a burst of changes is written once. */
+    /** This class writes a burst of changes only once, as {@code PeerCacheFile} and {@code RejoinFile} do. */
     private final class DelayedFile<T> {
         private final BiConsumer<Path, List<T>> file;
         private @Nullable List<T> unwritten;
@@ -305,7 +309,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return node.self().boot();
     }
 
-    /** Whether the agent's claim has a seniority. */
+    /** Returns whether the agent has advertised a seniority, which ranks its claim to its subnets by age. */
     boolean ranked() {
         return ranked;
     }
@@ -322,12 +326,12 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return alive.size();
     }
 
-    /** Whether the agent has had a complete view. */
+    /** Returns whether the agent has considered its list of members complete at any time since its start. */
     boolean isComplete() {
         return completeAt != Long.MAX_VALUE;
     }
 
-    /** Time since the first complete view. Negative if there was none. */
+    /** Returns the time since the agent first considered its list of members complete, or -1 if it never has. */
     long completeFor() {
         return isComplete() ? world.time().now() - completeAt : -1;
     }
@@ -344,7 +348,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         membership.leave();
         register.clear();
         host.storedSubnets = List.of();
-        // Routes that cannot be removed stay, and so do their policies.
+        // If the routes cannot be removed, their IPsec policies stay too.
         if (agent.withdraw() && encryption != null) {
             host.ipsec.flush();
         }
@@ -354,7 +358,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         paused = true;
     }
 
-    /** Resumes the process. Like an event loop, it first reads what has arrived, then runs the overdue tasks. */
+    /** Resumes the process. Like an event loop, the process first reads its input and then runs the overdue tasks. */
     void resume() {
         paused = false;
         List<Runnable> late = new ArrayList<>(received);
@@ -375,7 +379,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         }
     }
 
-    /** Receives a message. One that is sealed for another run cannot be opened and is dropped. */
+    /** Receives a message. A message for another boot id is dropped, because a real agent could not decrypt it. */
     void receive(Contact to, Contact from, Message message) {
         if (to.boot() != 0 && to.boot() != boot()) {
             return;
@@ -443,7 +447,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                                         .ifPresent(peer -> peer.fromKernel(() -> peer.frame(from, type, payload)))));
     }
 
-    /** Gives the source and the destination that a packet has after the home routers, unless they drop it. */
+    /** Passes the source and destination that a packet has after NAT to {@code packet}, unless a router drops it. */
     private void route(Contact to, BiConsumer<Contact, Contact> packet) {
         if (!world.plan().nat()) {
             packet.accept(new Contact(node.self().nodeIp(), 5114, boot()), to);
@@ -482,7 +486,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return new HostProbe(world, host, this, peer.ip()).start(roundTrip);
     }
 
-    /** No firewall of the model stops ICMP errors, so the probes alone must get the answer. */
+    /**
+     * Never answers this TCP fallback. No simulated firewall blocks ICMP errors, so the liveness probes must succeed
+     * without the fallback.
+     */
     @Override
     public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
         return new CompletableFuture<>();
@@ -534,52 +541,53 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * How long this run may have had reason to forget that node: since gossip lost it, since the start for a peer of
-     * the previous run, or since the first complete view. Negative if it has no reason.
+     * Returns for how long the agent may have had a reason to forget the node. The time counts from when gossip lost
+     * the node. For a node that gossip never reported, it counts from the agent's start if the node is a cached peer,
+     * and otherwise from the first complete list of members. The result is negative if the agent has no reason.
      */
     long lostFor(NodeName name) {
         return world.time().now() - lostAt.getOrDefault(name, knows(name) ? startedAt : completeAt);
     }
 
-    /** Whether this run has heard of that node or found it in the state directory. */
+    /** Returns whether the agent has heard of the node since its start, or has found it in the state directory. */
     boolean knows(NodeName name) {
         return lostAt.containsKey(name)
                 || cachedPeers.stream().anyMatch(peer -> peer.name().equals(name));
     }
 
-    /** Whether this run has heard of the run with that boot id. */
+    /** Returns whether the agent has heard of a member with this boot id since its start. */
     boolean knowsBoot(long other) {
         return knownBoots.contains(other);
     }
 
-    /** Time since the agent last considered itself isolated. */
+    /** Returns the time since the agent last considered its host isolated. */
     long notIsolatedFor() {
         return world.time().now() - isolatedAt;
     }
 
-    /** Called when all attempts of a host probe were lost. */
+    /** Records that all attempts of a liveness probe to the address were lost. */
     void probeLost(Ipv4 address) {
         probeLostAt.put(address, world.time().now());
     }
 
-    /** Time since a host probe to that address was lost. On an open path this is random loss. */
+    /** Returns the time since a liveness probe to the address was lost. On an open path, the cause is random loss. */
     long sinceProbeLost(Ipv4 address) {
         return world.time().now() - probeLostAt.getOrDefault(address, Long.MIN_VALUE / 2);
     }
 
-    /** Called when the agent adds a route. */
+    /** Records that the agent has added a route to this destination. */
     void routeAdded(Prefix dst) {
         added.add(dst);
     }
 
-    /** Whether the route must come from another node's claim, because this run does not know the node. */
+    /** Returns whether another node must have claimed the route's prefix, because the agent does not know this node. */
     boolean isFromOtherClaim(Prefix dst, NodeName node) {
         return !knows(node)
                 && (added.contains(dst)
                         || cachedPeers.stream().anyMatch(peer -> peer.subnets().contains(dst)));
     }
 
-    /** Whether a member with another name claims the node IP, or did so after gossip lost the node. */
+    /** Returns whether a member with another name claims the node IP, or did so after gossip lost the given node. */
     boolean knowsOtherNodeAt(Ipv4 nodeIp, NodeName node) {
         return everAlive.stream()
                 .filter(member ->
@@ -587,18 +595,18 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                 .anyMatch(member -> lostFor(member.name()) < Math.max(0, lostFor(node)));
     }
 
-    /** Time since a message arrived at the agent's socket. */
+    /** Returns the time since a message last arrived at the agent's socket. */
     long sinceReceived() {
         return world.time().now() - receivedAt;
     }
 
-    /** Whether this agent considers another node the owner of the prefix. That node may claim the same node IP. */
+    /** Returns whether the agent considers another node the owner of the prefix. Both may claim the same node IP. */
     boolean isOwnedByOther(Prefix dst, NodeName node) {
         NodeName owner = agent.owner(dst);
         return owner != null && !owner.equals(node);
     }
 
-    /** Whether the last question to that node's host has found it silent. */
+    /** Returns whether the last liveness probe to the node's host got no answer. */
     boolean wasSilent(NodeName name) {
         return lastAnswers.get(name) == Reachability.NO_ANSWER;
     }
@@ -633,8 +641,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Schedules the next pass after the given time, or earlier if one is already due. A thread wakes with a random
-     * latency.
+     * Schedules the next pass of the main loop after the given time, unless a pass is due earlier. A random latency is
+     * added, as when a real thread wakes up.
      */
     private void schedulePass(long nanos) {
         long latency = random.nextLong(20 * VirtualTime.MICRO, VirtualTime.MILLI);

@@ -27,29 +27,29 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** A host: its kernel, its disk, and its agent, if one runs. */
+/** This class simulates a host with its kernel, its disk and, while one is running, its agent. */
 final class SimHost {
     static final ClaimPolicy POLICY = ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/15")), 8, Optional.empty());
     private static final Duration VIEW_MAX_AGE = Duration.ofHours(24);
-    private static final int UNDERLAY = 0xac100000; // 172.16.0.0/16
+    private static final int UNDERLAY = 0xac100000; // The underlay is 172.16.0.0/16.
 
     final int number;
     NodeName name;
     boolean shortLived;
 
-    /** The node IP. It may change during the run. */
+    /** The host's node IP may change during the simulation. */
     Ipv4 ip;
 
-    /** With {@code subnet: auto}, empty until the host has chosen one. */
+    /** With {@code subnet: auto}, this list is empty until the host has chosen a subnet. */
     List<Prefix> subnets;
 
-    /** Healthy while an agent runs and is not paused. */
+    /** This timer counts the host as healthy while its agent is running and is not paused. */
     final HealthTimer agentHealth = new HealthTimer(false);
 
-    /** The same, but choosing a subnet is no interruption. */
+    /** This timer works like {@link #agentHealth}, but ignores the restart after the agent has chosen a subnet. */
     final HealthTimer processHealth = new HealthTimer(false);
 
-    /** Healthy while only the agent changes the kernel. */
+    /** This timer counts the kernel as healthy while no program but the agent changes it. */
     final HealthTimer kernelHealth = new HealthTimer(true);
 
     ModelKernel kernel;
@@ -58,10 +58,10 @@ final class SimHost {
     ModelRelay relay = new ModelRelay();
     final Setup setup;
 
-    /** The state file with the subnets of peers. Faults of the disk leave it alone. */
+    /** This list stands in for the state file with the subnets of peers. Simulated disk faults do not affect it. */
     List<Prefix> storedSubnets = List.of();
 
-    /** Faults of the disk leave the files about other hosts alone too. */
+    /** These state files describe other hosts. Simulated disk faults do not affect them. */
     MemoryFiles files = new MemoryFiles();
 
     boolean power = true;
@@ -69,35 +69,35 @@ final class SimHost {
     @Nullable
     SimAgent agent;
 
-    /** False for a host that joins late, until then. */
+    /** A host that joins late is not delivered at first, and cannot start its agent until it is. */
     boolean delivered = true;
 
     boolean linkUp = true;
 
-    /** Whether the host is removed for good. It is never started again. */
+    /** A removed host has been taken out of the mesh for good, and is never started again. */
     boolean removed;
 
-    /** Whether the next agent starts with the subnet that the last one has chosen. */
+    /** If this flag is set, the agent's next start uses the subnet that the agent has just chosen. */
     private boolean chosen;
 
-    /** Whether the next agent chooses another subnet. */
+    /** If this flag is set, the agent chooses another subnet at its next start. */
     private boolean renumber;
 
     private int kernelFaults;
 
-    /** Whether the last agent announced that it leaves. */
+    /** This flag is set when the agent leaves the mesh or a command removes the host, until the agent starts again. */
     boolean left;
 
-    /** Whether no other agent could hear that leave. */
+    /** This flag is set if no other agent was reachable when this host last left the mesh. */
     boolean leftUnheard;
 
-    /** When an agent here last left. */
+    /** The host last left the mesh, or was removed by a command, at this virtual time. */
     long leftAt = Long.MIN_VALUE / 2;
 
-    /** Boot id of the agent that left. */
+    /** The agent had this boot id when it last left the mesh. */
     long leftBoot;
 
-    /** Start and end of the last pause. */
+    /** The agent's last pause began at this virtual time, and ended at {@link #resumedAt}. */
     private long pausedAt = Long.MIN_VALUE / 2;
 
     private long resumedAt = Long.MIN_VALUE / 2;
@@ -132,7 +132,10 @@ final class SimHost {
         this.setup = version == AgentVersion.OLDER ? Setup.PLAIN : Setup.of(world.plan(), number);
     }
 
-    /** Different names with the same hash code: these hosts all want the same subnet first. */
+    /**
+     * Returns a different name for each number, all with the same hash code. Hosts with these names all try the same
+     * subnet first.
+     */
     private static String sameHash(int number) {
         return String.format("%6s", Integer.toBinaryString(number))
                 .replace("1", "BB")
@@ -140,7 +143,7 @@ final class SimHost {
                 .replace(" ", "Aa");
     }
 
-    /** Its first subnet, or any other one if it has none. */
+    /** Returns the host's first subnet, or a placeholder if the host has no subnet. */
     Prefix subnet() {
         return subnets.isEmpty() ? Prefix.parse("10.42.255.255/32") : subnets.get(0);
     }
@@ -149,12 +152,15 @@ final class SimHost {
         return new Ipv4(UNDERLAY + number);
     }
 
-    /** The number of the host that has or had the address, or 0. */
+    /** Returns the number of the host that has or had the address, or 0 for an address outside the underlay. */
     static int number(Ipv4 ip) {
         return (ip.bits() & 0xffff0000) == UNDERLAY ? ip.bits() & 0xff : 0;
     }
 
-    /** Changes the node IP. The agent ends, like one that detected its node IP itself, and has to be restarted. */
+    /**
+     * Changes the node IP. The agent exits, as does a real agent that has detected its node IP automatically, and the
+     * caller has to restart it.
+     */
     void changeNodeIp() {
         Ipv4 before = ip;
         ip = new Ipv4(ip.bits() + 256);
@@ -183,7 +189,7 @@ final class SimHost {
         world.network().hostChanged(this);
     }
 
-    /** Call with 1 at the start of a kernel fault and with -1 at its end. */
+    /** Counts the active kernel faults. The argument is 1 at the start of a fault and -1 at its end. */
     void changeKernelFaults(int by) {
         kernelFaults += by;
         kernelHealth.set(kernelFaults == 0, world.time().now());
@@ -203,7 +209,7 @@ final class SimHost {
         world.network().hostChanged(this);
     }
 
-    /** Replaces the machine by a new one, which is off, and has the same address and subnets. */
+    /** Replaces the machine by a new machine, which is switched off and has the same address and subnets. */
     void reinstall(NodeName newName, boolean isShortLived, int installation) {
         powerOff();
         name = newName;
@@ -219,7 +225,7 @@ final class SimHost {
         world.network().hostChanged(this);
     }
 
-    /** Runs {@code onlink agent}. Does nothing if one runs already. */
+    /** Runs {@code onlink agent}. Does nothing if an agent is already running or the host cannot run an agent. */
     void start() {
         if (!power || removed || !delivered || agent != null) {
             return;
@@ -238,7 +244,7 @@ final class SimHost {
         SimAgent fresh = new SimAgent(world, this, search);
         agent = fresh;
         if (!fresh.start()) {
-            kill(); // the agent exits without a tunnel, and its supervisor restarts it
+            kill(); // The agent exits without a tunnel, and its supervisor restarts it.
             world.time().in(VirtualTime.SECOND, this::start);
         } else {
             left = false;
@@ -246,7 +252,7 @@ final class SimHost {
         updateHealth();
     }
 
-    /** The agent has found a subnet, and starts with it. */
+    /** Restarts the agent with the subnet that it has just found. */
     void start(Prefix subnet) {
         world.log(() -> this + " has chosen " + subnet);
         world.invariants().subnetChosen(this, subnet);
@@ -317,7 +323,7 @@ final class SimHost {
         updateHealth();
     }
 
-    /** The earliest time at which this host's agent can know of the peer's leave. */
+    /** Returns the earliest time at which this host's agent can know that the peer has left. */
     long leaveKnownAt(SimHost peer) {
         boolean slept = pausedAt <= peer.leftAt && peer.leftAt <= resumedAt;
         return slept ? resumedAt : peer.leftAt;

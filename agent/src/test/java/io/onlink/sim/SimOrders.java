@@ -27,7 +27,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** A simulated agent sends and obeys the real orders of {@code onlink forget} and {@code remove} through this class. */
+/** This class lets a simulated agent send and obey the real orders of {@code onlink forget} and {@code remove}. */
 final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
     private final World world;
     private final SimHost host;
@@ -65,7 +65,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         }
     }
 
-    /** Stands in for the question that an agent asks other members once, when it has joined. */
+    /** Asks the reachable members which agents have left, as a real agent does once after it has joined. */
     private void askWhoHasLeft() {
         Set<Long> boots = new HashSet<>();
         for (SimHost other : world.hosts()) {

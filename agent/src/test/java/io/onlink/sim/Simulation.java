@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs simulations: {@code Simulation [SEEDS [FROM [HOSTS [auto|broken|hub|nat|homes|lives]]]]}.
+ * This program runs simulations: {@code Simulation [SEEDS [FROM [HOSTS [auto|broken|hub|nat|homes|lives]]]]}.
  *
- * <p>SEEDS is the number of seeds, FROM the first one, and HOSTS the maximum number of hosts, 50 by default. HOSTS 0
- * selects the short runs of the unit tests. With {@code auto}, the hosts choose their subnets; with {@code broken}, some pairs never reach each other. A single seed prints all
- * events.
+ * <p>SEEDS is the number of random seeds, FROM is the first seed, and HOSTS is the maximum number of hosts, 50 by
+ * default. HOSTS 0 selects the short simulations of the unit tests. With {@code auto}, the hosts choose their subnets.
+ * With {@code broken}, some pairs of hosts never reach each other directly. If SEEDS is 1, all events are printed.
  */
 public final class Simulation {
     static final int MAX_HOSTS = 50;
@@ -28,7 +28,9 @@ public final class Simulation {
 
     private Simulation() {}
 
-    /** Prints violations, each with the command that repeats it. The exit status is 1 if there was any. */
+    /**
+     * Prints each violated invariant with the command that reproduces it, and exits with 1 if there was a violation.
+     */
     public static void main(String[] args) {
         long seeds = args.length > 0 ? Long.parseLong(args[0]) : 1;
         long from = args.length > 1 ? Long.parseLong(args[1]) : 0;
@@ -60,7 +62,7 @@ public final class Simulation {
         System.exit(totals.failed == 0 ? 0 : 1);
     }
 
-    /** Totals of all runs so far. */
+    /** This class sums up the results of all simulations so far. */
     private static final class Totals {
         private final Map<Integer, Integer> sizes = new TreeMap<>();
         private final long startedAt = cpuTime();
@@ -111,7 +113,7 @@ public final class Simulation {
         return hosts == 0 ? Plan.brief(seed) : Plan.of(seed, hosts);
     }
 
-    /** The violations of a run, and the command that repeats it. */
+    /** Returns a text with the violated invariants of a simulation and the command that reproduces them. */
     static String report(World.Result result, int hosts) {
         return "seed " + result.plan().seed() + ", " + result.plan().hosts() + " hosts:\n"
                 + String.join("\n", result.violations()) + "\nrepeat with: lab/measure/simulate 1 "
@@ -119,7 +121,7 @@ public final class Simulation {
                 + " " + result.plan().mode();
     }
 
-    /** Runs a plan without event output. */
+    /** Runs a simulation without printing its events. */
     static World.Result run(Plan plan) {
         return run(plan, World.NO_LOG);
     }

@@ -7,11 +7,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A few runs of the {@link Simulation}. {@code lab/measure/simulate} can run thousands. */
+/** These tests run the {@link Simulation} with a few random seeds. {@code lab/measure/simulate} can run thousands. */
 class SimulationTest {
     private static final int SHORT_RUNS = 90;
 
-    /** Two for each last digit, which selects the carriers. */
+    /** The last digit of a random seed selects how hosts carry packets, so 20 seeds cover each choice twice. */
     private static final int FIRST_RUNS = 20;
 
     private static void assertInvariantsHold(Plan plan, int hosts) {
@@ -63,7 +63,10 @@ class SimulationTest {
         assertInvariantsHold(new Plan(4, 4, 1, noOtherFaults, Plan.brief(0).length(), true, false, false), 0);
     }
 
-    /** The only seed restarts without its state, and a waiting host reaches it before the members do. */
+    /**
+     * In this simulation the only seed host restarts without its state, and a host that is waiting for a subnet reaches
+     * the seed before the members do.
+     */
     @Test
     void restartedSeedGivesAwayNoSubnet() {
         assertInvariantsHold(Plan.brief(46).withAutoSubnets(), 0);
@@ -93,14 +96,14 @@ class SimulationTest {
         assertInvariantsHold(Plan.homes(0), 12);
     }
 
-    /** With eleven hosts, the list of members needs a TCP connection. */
+    /** This mesh has eleven hosts, so its list of members exceeds a datagram and needs a TCP connection. */
     @Tag("slow")
     @Test
     void homeReturnsAfterAnOutage() {
         assertInvariantsHold(Plan.nat(107, 12), 12);
     }
 
-    /** Ten virtual minutes with 2 to 8 hosts. */
+    /** Each simulation lasts ten virtual minutes and has 2 to 8 hosts. */
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 42, 84, 159, 387, 21_300, 28_580, 221_441, 271_567})
@@ -108,7 +111,7 @@ class SimulationTest {
         assertInvariantsHold(Plan.of(seed, 8), 8);
     }
 
-    /** Ten virtual minutes with 2 to 50 hosts. */
+    /** Each simulation lasts ten virtual minutes and has 2 to 50 hosts. */
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {140_140, 151_297, 181_345})
