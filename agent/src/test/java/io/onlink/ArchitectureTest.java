@@ -37,9 +37,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Enforces the package structure that docs/internals/architecture.md describes. */
+/** These tests enforce the package structure that docs/internals/architecture.md describes. */
 class ArchitectureTest {
-    /** As the compiler wrote them. In the desugared classes, ArchUnit does not see what lambdas do. */
+    /**
+     * These are the main classes as the compiler wrote them. The build later rewrites their lambdas, and ArchUnit does
+     * not see what a rewritten lambda does.
+     */
     private static final JavaClasses MAIN = new ClassFileImporter()
             .importPath(Main.class
                     .getProtectionDomain()
@@ -48,7 +51,10 @@ class ArchitectureTest {
                     .getPath()
                     .replaceAll("desugared/$", "classes/"));
 
-    /** From top to bottom, as in docs/internals/architecture.md. A package may use only packages after it in this list. */
+    /**
+     * The layers are listed from top to bottom, as in docs/internals/architecture.md. A package may use only the
+     * packages after it in this list.
+     */
     private static final List<String> LAYERS =
             List.of("daemon", "cli", "control", "host", "feature", "observe", "core", "linux", "base");
 
@@ -106,7 +112,10 @@ class ArchitectureTest {
         slices().matching(packages).should().beFreeOfCycles().check(MAIN);
     }
 
-    /** Who a peer is and how it is reached are separate: these take a peer's endpoints from the plan. */
+    /**
+     * A peer's identity is separate from the way to reach it. These classes must therefore use the endpoints that were
+     * planned for a peer, and not its node IP.
+     */
     @Test
     void consumersOfThePlanIgnoreNodeIps() {
         noClasses()
@@ -148,7 +157,7 @@ class ArchitectureTest {
         assertThat(topLevel().map(JavaClass::getSimpleName)).doesNotHaveDuplicates();
     }
 
-    /** SWIM is one state machine, whose parts no other package may use. */
+    /** The SWIM package is exempt, because it is one state machine whose parts no other package may use. */
     @Test
     void noFolderIsCrowded() {
         assertThat(topLevel()
@@ -162,7 +171,7 @@ class ArchitectureTest {
                 .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"));
     }
 
-    /** The simulation runs these classes in virtual time. */
+    /** The code that probes paths and chooses fallbacks must also run in the simulation, which has virtual time. */
     @Test
     void pathsHaveNoSocketOrClock() {
         noClasses()
@@ -181,7 +190,7 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
-    /** These packages read no files, open no sockets and start no threads. */
+    /** The listed packages read no files, open no sockets and start no threads. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -266,7 +275,11 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
-    /** The log's thread is below that package. It is a plain thread, so its faults end the agent too. The stages of MeshApi and PingPage end in Router. */
+    /**
+     * Three classes outside the thread package are exempt. LineQueue is in a lower package, and its log writer is a
+     * plain thread, whose failure ends the agent too. MeshApi and PingPage return their asynchronous stages to Router,
+     * which handles their failures.
+     */
     @Test
     void onlyTheThreadPackageStartsThreadsAndTasks() {
         assertThat(users(ArchitectureTest::startsTask))
@@ -295,13 +308,13 @@ class ArchitectureTest {
                         .filter(ArchitectureTest::catchesUnexpected)
                         .map(method -> fileOf(method.getOwner()) + "." + method.getName()))
                 .containsExactlyInAnyOrder(
-                        // These end the agent or throw again.
+                        // These methods end the agent or rethrow the exception.
                         "Main.run",
                         "FatalErrors.run",
                         "Resources.close",
                         // A diagnosis that fails is reported as a problem.
                         "HostChecks.check",
-                        // These drop one packet or request, and tell InputFaults.
+                        // These methods drop one packet or request, and report the exception to InputFaults.
                         "GossipSocket.read",
                         "Transport.message",
                         "GossipMember.read",
@@ -310,7 +323,7 @@ class ArchitectureTest {
                         "Router.respond",
                         "Requests.answer",
                         "Connection.contain",
-                        // This keeps the last values of some metrics, and logs it.
+                        // This method keeps the last values of some metrics, and logs the exception.
                         "AgentMetrics.read");
     }
 
@@ -324,7 +337,9 @@ class ArchitectureTest {
                 .anyMatch(caught -> caught.getSimpleName().matches(unexpected));
     }
 
-    /** These wait for another process, repeat a command, or limit a rate. All others wait for events. */
+    /**
+     * The listed classes wait for another process, repeat a command or limit a rate. All other classes wait for events.
+     */
     @Test
     void onlyListedClassesSleep() {
         assertThat(users(target -> target.getFullName().matches("java\\..*\\.(sleep|park\\w*)\\(.*")))
@@ -343,7 +358,9 @@ class ArchitectureTest {
                         "Throttle");
     }
 
-    /** No route may depend on the wall clock, because it can jump. These classes date entries for people by it. */
+    /**
+     * No route may depend on the wall clock, because it can jump. The listed classes use it for dates that people read.
+     */
     @Test
     void onlyListedClassesReadTheWallClock() {
         String reads =
@@ -361,7 +378,10 @@ class ArchitectureTest {
                 .containsExactly("AgentClient", "CdsWarmup", "ControlClient");
     }
 
-    /** An undo script reaches a shell later. The arguments of these classes are settings and other parsed values. */
+    /**
+     * Only the listed classes pass text to a shell, either directly or later through an undo script. Their arguments
+     * are settings and other parsed values, and never an answer of the agent.
+     */
     @Test
     void noAnswerOfTheAgentReachesAShell() throws IOException {
         assertThat(users(target -> target.getFullName().matches(".*\\.(Programs\\.shell|Undo\\.note)\\(.*")))
@@ -375,7 +395,7 @@ class ArchitectureTest {
                 .containsExactly("Programs", "Undo");
     }
 
-    /** Other text could reach a shell as the argument of an allowed class. */
+    /** The agent's free-form text may only be printed. Otherwise it could reach a class that runs shell commands. */
     @Test
     void textForPeopleIsOnlyPrinted() {
         assertThat(MAIN.get(Printout.class).getMethod("text").getAccessesToSelf())
@@ -400,7 +420,7 @@ class ArchitectureTest {
         }
     }
 
-    /** The source files that call such a method or constructor, in alphabetical order. */
+    /** Returns the sorted names of the source files that call a matching method or constructor. */
     private static Stream<String> users(Predicate<AccessTarget> target) {
         return MAIN.stream()
                 .filter(type ->
@@ -414,7 +434,7 @@ class ArchitectureTest {
         return type.getName().replaceAll(".*\\.|\\$.*", "");
     }
 
-    /** Without a locale, which is common on servers, Java 17 prints other characters as question marks. */
+    /** Without a locale, which is common on servers, Java 17 prints non-ASCII characters as question marks. */
     @Test
     void printedTextIsAscii() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** This test compares the table of threads in architecture.md with the threads that the agent's sources start. */
 class ThreadTableTest {
-    /** {@code ArchitectureTest} allows no other way to start a thread. A job can also share an existing worker. */
+    /**
+     * This pattern matches each way to start a thread that {@code ArchitectureTest} allows. It skips a job that shares
+     * an existing worker.
+     */
     private static final Pattern START = Pattern.compile(
             "(?:new (?:Worker|Thread)\\(|new Job\\((?=\")|Worker\\.thread\\(|EventLoops\\.create\\()([^;]*)");
 
@@ -52,7 +55,7 @@ class ThreadTableTest {
         return threads;
     }
 
-    /** Leaves out the commands, the warm-up of the build, and the classes that start threads for their callers. */
+    /** Returns the main source files, except the commands, the build's warm-up and the general thread helpers. */
     private static List<Path> sourcesOfTheAgent() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
             return files.filter(Files::isRegularFile)

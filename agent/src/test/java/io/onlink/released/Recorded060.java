@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * Has the formats that 0.6.0 has added to those in {@link Recorded050}. The README in each directory tells how the
- * files were recorded.
+ * This class gives access to recordings of the formats that 0.6.0 has added to the formats in {@link Recorded050}. The
+ * README in each directory tells how the files were recorded.
  */
 public final class Recorded060 {
     public static final Path WIRE = Recorded.WIRE.resolveSibling("wire-71243628");

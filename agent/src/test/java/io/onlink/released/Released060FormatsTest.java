@@ -27,7 +27,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** These tests read what 0.6.0 has stored and sent, and write the same bytes. */
+/** These tests read the files and messages of release 0.6.0, and check that this version writes the same bytes. */
 class Released060FormatsTest {
     private final StateDirectory recorded = StateDirectory.of(Recorded060.STATE);
 

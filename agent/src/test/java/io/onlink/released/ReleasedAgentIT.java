@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** What an installed agent answers, seen from outside. */
+/** This test checks from outside that a real agent still has the released pages, metrics and exit statuses. */
 @Tag("netns")
 class ReleasedAgentIT {
     @TempDir
@@ -54,7 +54,7 @@ class ReleasedAgentIT {
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).as("after leave").isZero();
 
-            // Without dnsmasq, this agent soon has a problem, so the first agent has no DNS.
+            // Only this second agent has DNS, because an agent with DNS soon reports a problem without dnsmasq.
             agent = started(net, "--dns=true", "--access=count");
             assertVerdict(net, 22, "counted");
             await().atMost(Netns.SOON)
@@ -73,7 +73,7 @@ class ReleasedAgentIT {
         }
     }
 
-    /** Lets probes pass between both hosts. */
+    /** Replaces the tunnels of both hosts by a veth pair, so that probes pass between the hosts. */
     private static void connectTunnels(Netns net) {
         net.ip(1, "link del tunl0");
         net.ip(2, "link del tunl0");
@@ -88,7 +88,7 @@ class ReleasedAgentIT {
 
     private static void assertJsonFields(Netns net) throws Exception {
         await().atMost(Netns.SOON).until(() -> net.onlink(1, "paths").endsWith(": ok\n"));
-        net.ip(1, "route del 10.42.2.0/24"); // for a repair in the history
+        net.ip(1, "route del 10.42.2.0/24"); // The agent repairs the route, and records the repair in its history.
         assertThat(net.ended(1, "nft", "delete table inet onlink-access")).startsWith("0: ");
         for (String line : Released.names("json.txt")) {
             List<String> words = List.of(line.split(" ", -1));
@@ -99,7 +99,10 @@ class ReleasedAgentIT {
         }
     }
 
-    /** Each line has fields, and a command that prints them. A line of {@code exit-statuses.txt} has written {@code set.yaml}. */
+    /**
+     * Checks that each command in {@code json-commands.txt} prints the JSON fields that its line lists. A command in
+     * {@code exit-statuses.txt} must have written {@code set.yaml} before.
+     */
     private void assertJsonOfCommands(Netns net) throws Exception {
         for (String line : Released.names("json-commands.txt")) {
             String[] fieldsAndCommand = line.split(": ", 2);
@@ -113,7 +116,7 @@ class ReleasedAgentIT {
                 .contains("\"verdict\":\"" + verdict + "\"");
     }
 
-    /** Scripts read these lines from a pipe, or from the field {@code lines}. */
+    /** Checks the released lines of the status, which scripts read from a pipe or from the JSON field {@code lines}. */
     private static void assertStatusLines(Netns net) throws Exception {
         String text = net.onlink(1, "status");
         String json = fetch(net, "socket GET /v1/status.json");
@@ -153,7 +156,7 @@ class ReleasedAgentIT {
         return new Load(LoadSettings.builder().build()).loadFromString(output.replaceAll("^\\d+: |\n200$", ""));
     }
 
-    /** The paths of all values, such as {@code peers.name}. */
+    /** Returns the dotted paths of all values in the JSON document, such as {@code peers.name}. */
     private static Stream<String> fields(String path, Object json) {
         if (json instanceof Map<?, ?> object) {
             return object.entrySet().stream()
@@ -173,7 +176,7 @@ class ReleasedAgentIT {
         return agent;
     }
 
-    /** The page and, on a line of its own, the status of the response. */
+    /** Returns curl's exit status, the body of the page and, on a line of its own, the HTTP status. */
     private static String fetch(Netns net, String page) throws Exception {
         String[] words = page.split(" ", -1);
         String socket = words[0].equals("users") ? "users.sock" : "onlink.sock";

@@ -40,7 +40,10 @@ class ReleasedNamesTest {
     private static final Pattern SWITCHES = Pattern.compile(
             "--(all|apply|brief|check|dry-run|fix|force|grants|json|keep-key|metrics|open-firewall|renew|watch|yes)");
 
-    /** If {@code reset --yes} overlooked the unknown flag, it would reset the machine that runs the tests. */
+    /**
+     * The test does not run the commands that match this pattern. If {@code reset --yes} overlooked the test's unknown
+     * flag, it would reset the machine that runs the tests.
+     */
     private static final Pattern NOT_RUN = Pattern.compile("onlink (authority .*|reset --yes|.* -h|.* --help)");
 
     private static final String INVITATION =
@@ -50,12 +53,13 @@ class ReleasedNamesTest {
     private Path directory;
 
     /**
-     * Each command gets a released flag and an unknown one, which keeps it from acting. It must object to the unknown one only.
-     * The commands of the authority have no settings, and AuthorityCommandTest uses all their flags.
+     * Each command gets a released flag and an unknown flag, which keeps the command from acting. The command must
+     * object to the unknown flag only. The commands of the authority have no settings, and AuthorityCommandTest uses
+     * all their flags.
      *
-     * <p>A command that overlooks the unknown flag must not change this machine either. {@code names} and {@code forget} need
-     * an agent, and the run directory has none. {@code set} and {@code unset} get a file of their own and {@code --dry-run}.
-     * {@code bridge} finds neither settings nor state.
+     * <p>A command that overlooks the unknown flag must not change this machine either. {@code names} and
+     * {@code forget} need an agent, and the run directory has no agent. {@code set} and {@code unset} get a file of
+     * their own and {@code --dry-run}. {@code bridge} finds neither settings nor state.
      */
     @Test
     void commandsAndOptions() throws IOException {
@@ -93,7 +97,7 @@ class ReleasedNamesTest {
                                     : directory.resolve("value").toString());
                 }
                 arguments.add("--never-released=1");
-                // With --json, the object repeats the error.
+                // With --json, the printed JSON object repeats the error, so the filter skips the object.
                 assertThat(run(arguments, ExitException.CONFIG).lines())
                         .filteredOn(error -> error.contains("no such flag") && !error.startsWith("{"))
                         .as(line)
@@ -111,9 +115,9 @@ class ReleasedNamesTest {
         assertThat(names).containsAll(Released.names("commands.txt"));
     }
 
-    /** Adds a command, its options and its subcommands, as its help lists them. */
+    /** Adds a command to {@code names}, with the options and subcommands that its help lists. */
     private void addCommand(List<String> names, List<String> words) {
-        // The options come first, then the groups of commands, each under a heading, then the examples.
+        // The help lists the options, then the groups of commands under their headings, and then the examples.
         String[] help = help(words).split("\nExamples:\n", 2)[0].split("\n\n[A-Z][a-z ]+:\n", 2);
         String command = String.join(" ", words);
         names.add(("onlink " + command).strip());
@@ -208,19 +212,25 @@ class ReleasedNamesTest {
         assertThat(Stream.of(Code.values()).map(Code::label)).containsAll(Released.names("problem-codes.txt"));
     }
 
-    /** These need a state that {@link ReleasedAgentIT} does not have, so they are looked up in the class that writes them. */
+    /**
+     * These JSON fields appear only in states that {@link ReleasedAgentIT} does not reach, so the test looks for them
+     * in the source of the class that writes them.
+     */
     @Test
     void rareJsonFields() throws IOException {
         assertInSources("json-rare.txt", "put|of|object");
     }
 
-    /** The same for the labels of {@code onlink status}. */
+    /**
+     * These labels of {@code onlink status} appear only in states that {@link ReleasedAgentIT} does not reach, so the
+     * test looks for them in the source of the class that writes them.
+     */
     @Test
     void rareStatusLabels() throws IOException {
         assertInSources("status-rare.txt", "fact");
     }
 
-    /** Each line of the list has a class, and names that the class passes to one of these methods. */
+    /** Checks a list in which each line has a class and names. The class must pass each name to one of the methods. */
     private static void assertInSources(String list, String methods) throws IOException {
         for (String line : Released.names(list)) {
             List<String> words = List.of(line.split(" ", -1));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Host b loses its routes for silence, and gossip never hears its agent again. */
+/** In these tests host b loses its routes because it does not answer, and gossip never hears its agent again. */
 class AbsentHostsTest {
     private static final Advertisement B = Claims.one("b 172.16.165.2 10.42.2.0/24 @1");
     private static final Advertisement C = Claims.one("c 172.16.165.3 10.42.3.0/24 @2");
@@ -62,7 +62,7 @@ class AbsentHostsTest {
         answer(NO_ANSWER);
     }
 
-    /** Time passes, and each question gets this answer. Returns the number of questions. */
+    /** Lets time pass, gives this answer to each liveness probe, and returns the number of probes. */
     private int run(int seconds, Reachability answer) throws InterruptedException {
         a.probed.clear();
         for (int i = 0; i < seconds; i++) {
@@ -75,7 +75,7 @@ class AbsentHostsTest {
         return a.probed.size();
     }
 
-    /** Also an answer to a question that was still open changes nothing. */
+    /** Checks that host b is no longer probed or routed, even if it answers a probe that was still outstanding. */
     private void assertFinal() throws InterruptedException {
         String routes = a.kernel.toString();
         answer(TUNNEL);
@@ -125,7 +125,7 @@ class AbsentHostsTest {
         assertThat(a.kernel.toString()).contains("dev ol-wg").doesNotContain(TO_B);
     }
 
-    /** A firewall may have closed its gossip port. */
+    /** A firewall may have closed the host's gossip port, so that only a probe through the tunnel gets an answer. */
     @Test
     void hostWhoseAgentWasSilentBeforeIsAlwaysAskedThroughTheTunnel() throws InterruptedException {
         alive(B, C);
@@ -140,7 +140,10 @@ class AbsentHostsTest {
         assertFinal();
     }
 
-    /** A relay ends the pairs of a host without a route, and the other end could not ask that host any more. */
+    /**
+     * A relay stops forwarding for a host to which it has no route. The peer that uses the relay could then no longer
+     * probe the absent host.
+     */
     @Test
     void relayKeepsTheRouteForItsPairs() throws InterruptedException {
         a.relayed.add(Ipv4.parse("10.42.2.0"));
@@ -253,7 +256,7 @@ class AbsentHostsTest {
         assertFinal();
     }
 
-    /** It deletes the IPsec keys of all hosts without routes. */
+    /** The removal of any host deletes the IPsec keys of all hosts without routes, so probing host b ends too. */
     @Test
     void removalOfAnotherHostIsFinal() throws InterruptedException {
         silence(B);
@@ -306,7 +309,10 @@ class AbsentHostsTest {
         assertThat(a.kernel).hasToString(TO_B + TO_C);
     }
 
-    /** The member has its subnet, a part of it, its address or its name. The member's own end changes nothing. */
+    /**
+     * A new member takes host b's subnet, a part of the subnet, its address or its name. Host b does not get its routes
+     * back, even after the new member has left.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Node} of the simulation: its loop runs when the test calls it. */
+/** This class wraps a {@link Node} for the simulation. The main loop runs only when the test calls it. */
 public final class BareAgent {
-    /** The default settings. */
+    /** The hold time and the resync interval below have the default values of a real agent. */
     public static final Duration HOLD = Duration.ofSeconds(60);
 
     public static final Duration RESYNC = Duration.ofSeconds(30);
@@ -48,7 +48,7 @@ public final class BareAgent {
         this.clock = clock;
     }
 
-    /** Creates the tunnel. Returns whether it is up. */
+    /** Creates the tunnel, and returns whether the tunnel is up. */
     public boolean setUp() {
         try {
             return node.reconciler()
@@ -59,7 +59,10 @@ public final class BareAgent {
         }
     }
 
-    /** Creates the loop. {@code keep} stores the peers for the next run, and {@code afterPass} gets each report. */
+    /**
+     * Creates the main loop. {@code keep} stores the peers for the agent's next start, and {@code afterPass} gets the
+     * report of each pass.
+     */
     public void join(
             Membership membership,
             Consumer<Advertisement> askHost,
@@ -79,7 +82,7 @@ public final class BareAgent {
         due = clock.getAsLong();
     }
 
-    /** Looks for a subnet instead of running the loop. */
+    /** Makes the agent look for a free subnet instead of running the main loop. */
     public void search(
             SubnetChoice.Options options,
             Optional<Prefix> former,
@@ -94,17 +97,20 @@ public final class BareAgent {
                 clock);
     }
 
-    /** Returns false unless it looks for a subnet, and the acknowledgement is well-formed. */
+    /**
+     * Passes a peer's acknowledgement of the wanted subnet to the search. Returns false if the agent is not looking for
+     * a subnet or the payload is malformed.
+     */
     public boolean subnetAck(long boot, byte[] payload) {
         return search != null && search.receive(boot, payload);
     }
 
-    /** The subnet that the search has found. */
+    /** Returns the subnet that the search has found, if it has found a subnet yet. */
     public Optional<Prefix> chosen() {
         return chosen;
     }
 
-    /** Whether another node owns this node's subnet. */
+    /** Returns whether another node owns this node's subnet. */
     public boolean subnetTaken() {
         PassReport report = last;
         return report != null
@@ -120,7 +126,7 @@ public final class BareAgent {
         return joined;
     }
 
-    /** The peer that gets packets for this subnet; null if there is none. */
+    /** Returns the peer to which this subnet is routed, or null if there is no such peer. */
     public @Nullable NodeName owner(Prefix dst) {
         PassReport report = last;
         return report == null
@@ -132,7 +138,7 @@ public final class BareAgent {
                         .orElse(null);
     }
 
-    /** The destinations of the routes by which absent hosts are asked. */
+    /** Returns the destinations of the routes that carry liveness probes to absent hosts. */
     public List<Prefix> ofAbsent() {
         PassReport report = last;
         return report == null
@@ -166,7 +172,7 @@ public final class BareAgent {
         events.overrun();
     }
 
-    /** Handles the events there are. */
+    /** Handles all queued events. */
     public void step() {
         try {
             if (search != null) {
@@ -180,7 +186,7 @@ public final class BareAgent {
         }
     }
 
-    /** How long it waits for events, in nanoseconds. */
+    /** Returns how long the agent may sleep if no event arrives, in nanoseconds. */
     public long idle() {
         if (search != null) {
             return search.idle();
@@ -191,12 +197,12 @@ public final class BareAgent {
         return idle;
     }
 
-    /** How long kernel notifications must wait, in nanoseconds. */
+    /** Returns how long the agent delays the handling of kernel notifications, in nanoseconds. */
     public long pause() {
         return search != null ? 0 : agent().pause(clock.getAsLong());
     }
 
-    /** Removes routes and address, as {@code onlink leave} does. Returns whether that worked. */
+    /** Removes the routes and the tunnel address, as {@code onlink leave} does. Returns whether all were removed. */
     public boolean withdraw() {
         try {
             return node.reconciler().withdraw().isEmpty();
@@ -205,13 +211,13 @@ public final class BareAgent {
         }
     }
 
-    /** Hash of its view; 0 before the first pass. */
+    /** Returns the hash of the agent's view of the mesh, or 0 before the first pass of the main loop. */
     public long viewHash() {
         PassReport report = last;
         return report == null ? 0 : report.status().viewHash().getAsLong();
     }
 
-    /** Lost peers whose routes stay because this host may be isolated. */
+    /** Returns the number of lost peers whose routes stay because this host may be isolated. */
     public int guarded() {
         PassReport report = last;
         return report == null ? 0 : report.status().guarded();
@@ -222,13 +228,13 @@ public final class BareAgent {
         return report != null && report.status().ready();
     }
 
-    /** The text of {@code onlink status}. */
+    /** Returns the text that {@code onlink status} would print. */
     public String text() {
         PassReport report = last;
         return report == null ? "" : Statuses.text(report.status());
     }
 
-    /** Destinations for which another program has a route. */
+    /** Returns the destinations for which another program has a conflicting route. */
     public Set<Prefix> blocked() {
         PassReport report = last;
         return report == null ? Set.of() : report.conflicts();

@@ -27,28 +27,32 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The agent of host a, step by step: with a fake kernel, a fake membership, and a clock that the test moves. */
+/**
+ * A test runs the agent of host a step by step through this class. The kernel and the gossip membership are fakes, and
+ * the test moves the clock.
+ */
 public final class DrivenAgent {
     private static final Advertisement SELF = Claims.one("a 172.16.165.33 10.42.1.0/24 @0");
 
-    /** The keys of the previous run. */
+    /** The agent had mesh keys with these fingerprints before its start. */
     private static final List<String> KEYS = List.of("old", "new");
 
     public final FakeKernel kernel;
     public final EventQueue events = new EventQueue();
     public final List<PassReport> reports = new ArrayList<>();
 
-    /** What the agent has sent: its advertisements, and the names of the hosts it has probed. */
+    /** The agent has sent these advertisements. */
     public final List<Advertisement> advertised = new ArrayList<>();
 
+    /** The agent has sent liveness probes to the hosts with these names. */
     public final List<String> probed = new ArrayList<>();
 
-    /** What the agent has stored for its next run. */
+    /** The agent has stored these claims of its own for its next start. */
     final List<Advertisement> storedClaims = new ArrayList<>();
 
     final List<List<Advertisement>> storedPeers = new ArrayList<>();
 
-    /** Addresses of the seeds that are given by name. */
+    /** The seeds that are configured by DNS name resolve to these addresses. */
     public Set<Ipv4> seeds = Set.of();
 
     final List<List<String>> storedKeys = new ArrayList<>();
@@ -67,12 +71,12 @@ public final class DrivenAgent {
             });
     final List<Advertisement> acknowledged = new ArrayList<>();
 
-    /** The claims whose addresses the agent has asked. */
+    /** The agent has asked the hosts at the addresses in these claims to confirm the claims. */
     final List<Advertisement> toConfirm = new ArrayList<>();
 
     final List<SubnetAcks.Conflict> objections = new ArrayList<>();
 
-    /** The tunnel addresses for which this host relays. */
+    /** This host relays packets for the peers with these tunnel addresses. */
     final List<Ip> relayed = new ArrayList<>();
 
     final Reconciler reconciler;
@@ -86,7 +90,10 @@ public final class DrivenAgent {
         }
     }
 
-    /** With plain routes, a hold of 60 s, a resync of 30 s, and the clock at so many nanoseconds. */
+    /**
+     * Creates an agent without nexthop objects, with a hold time of 60 s and a resync every 30 s. The clock starts at
+     * {@code start} nanoseconds.
+     */
     public DrivenAgent(long start) {
         this(start, false);
     }
@@ -95,22 +102,22 @@ public final class DrivenAgent {
         this(start, nexthopObjects, SELF, Optional.empty());
     }
 
-    /** As a node with that claim, in a mesh with or without an authority. */
+    /** Creates an agent that advertises {@code self}, in a mesh with or without an authority that signs grants. */
     public DrivenAgent(long start, boolean nexthopObjects, Advertisement self, Optional<Authority> authority) {
         this(new FakeKernel("172.16.165.33/24", nexthopObjects), start, self, authority, List.of(), Set.of(), KEYS);
     }
 
-    /** With these seeds, which may include this node. */
+    /** Creates an agent with these seed addresses, which may include its own address. */
     DrivenAgent(Set<Ipv4> seedAddresses) {
         this(new FakeKernel("172.16.165.33/24", false), 0, SELF, Optional.empty(), List.of(), seedAddresses, KEYS);
     }
 
-    /** After a previous run that had these peers. */
+    /** Creates an agent that finds these peers in the cache from before its start. */
     DrivenAgent(FakeKernel kernel, List<Advertisement> cachedPeers) {
         this(kernel, 0, SELF, Optional.empty(), cachedPeers, Set.of(), KEYS);
     }
 
-    /** The next run, with what this one has stored. */
+    /** Returns a restarted agent, which has the same kernel and the peers and keys that this agent has stored. */
     DrivenAgent restart() {
         List<Advertisement> peers = storedPeers.get(storedPeers.size() - 1);
         return new DrivenAgent(
@@ -151,18 +158,18 @@ public final class DrivenAgent {
         agent = new Agent(settings, self, context, ThreadLocalRandom.current());
     }
 
-    /** Moves the clock, then handles the events there are. */
+    /** Advances the clock, then handles all queued events. */
     public void step(double seconds) throws InterruptedException {
         now += Duration.ofMillis((long) (seconds * 1000)).toNanos();
         agent.handle(events.take(0));
     }
 
-    /** Lets any agent handle the events there are. */
+    /** Lets the given agent handle all queued events, for tests outside this package. */
     public static void handle(Agent agent, EventQueue events) throws InterruptedException {
         agent.handle(events.take(0));
     }
 
-    /** Pauses the process, then handles the events there are. */
+    /** Simulates a process that was frozen for this time, then handles all queued events. */
     void pause(double seconds) throws InterruptedException {
         long due = now + agent.idle(now);
         now += Duration.ofMillis((long) (seconds * 1000)).toNanos();
@@ -170,7 +177,7 @@ public final class DrivenAgent {
         agent.handle(events.take(0));
     }
 
-    /** The key file now has these keys. */
+    /** Tells the agent that the key file now holds the keys with these fingerprints. */
     void keys(String... fingerprints) {
         proofs.keys(List.of(fingerprints), now);
     }

@@ -37,7 +37,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What host a does when m, which has the mesh key but not b's node key, lies about b. The table of docs/internals/trust.md follows from this. */
+/**
+ * These tests check what host a does when member m lies about host b. Member m has the mesh key, but not b's node key.
+ * The table in docs/internals/trust.md follows from these tests.
+ */
 class HostileMemberTest {
     private static final String AT_B = "b 172.16.165.2 ";
     private static final String B = AT_B + "10.42.2.0/24 10.42.3.0/24 @5";
@@ -53,7 +56,7 @@ class HostileMemberTest {
     private Advertisement b;
 
     private enum Mesh {
-        /** As version 0.2.0. */
+        /** The hosts do not sign their advertisements, as in version 0.2.0. */
         NO_NODE_KEYS,
         NODE_KEYS,
         GRANTS,
@@ -95,7 +98,10 @@ class HostileMemberTest {
                 new Capabilities(Set.of(), Attachment.NONE));
     }
 
-    /** As gossip delivers it. */
+    /**
+     * Returns the claim as gossip delivers it. If the mesh has node keys, the claim names the key {@code shown} and is
+     * signed by {@code signer}.
+     */
     private Advertisement signed(Advertisement claim, NodeKeyPair shown, NodeKeyPair signer, long revision) {
         Advertisement identified = claim.identified(new Identity(shown.key(), revision, Ipv4.ANY));
         return mesh == Mesh.NO_NODE_KEYS
@@ -111,7 +117,7 @@ class HostileMemberTest {
                 revision);
     }
 
-    /** m has a copy of b's grant, as every member does. */
+    /** Returns a claim that member m has signed. The claim carries host b's grant, of which every member has a copy. */
     private Advertisement ofM(String line) {
         return signed(claim(line, 77, 9, grantOfB), keyOfM, keyOfM, 0);
     }
@@ -121,7 +127,7 @@ class HostileMemberTest {
         a.step(0.1);
     }
 
-    /** The host of b answers all the time. */
+    /** Lets time pass while host b answers liveness probes through the tunnel. */
     private void pass(int seconds) throws InterruptedException {
         for (int i = 0; i < seconds; i++) {
             a.events.answered(b.name(), b.boot(), Reachability.TUNNEL);
@@ -173,7 +179,9 @@ class HostileMemberTest {
         pass(30);
     }
 
-    /** The second column is the weakest mesh in which the lie changes no route. */
+    /**
+     * The first column names a lie. The second column names the least protected mesh in which the lie changes no route.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             fewer subnets, with its own key               | NODE_KEYS

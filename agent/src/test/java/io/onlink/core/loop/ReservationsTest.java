@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Host b loses its routes, and the new host n wants its subnet. */
+/** In these tests host b loses its routes, and the new host n wants b's subnet. */
 class ReservationsTest {
     private static final Advertisement B = Claims.one("b 172.16.165.2 10.42.2.0/24 @1");
     private static final Advertisement C = Claims.one("c 172.16.165.3 10.42.3.0/24 @2");
@@ -46,7 +46,9 @@ class ReservationsTest {
                 new Capabilities(Set.of(Feature.AWAITS_ACKNOWLEDGEMENTS), Attachment.NONE));
     }
 
-    /** Returns what host a tells the choosers. */
+    /**
+     * Reports these peers as alive, and returns the reservations that host a advertises to hosts that choose a subnet.
+     */
     private List<String> alive(Advertisement... peers) throws InterruptedException {
         a.events.gossip(new MembershipSnapshot(List.of(peers), Set.of(), List.of(), true));
         a.step(0);
@@ -130,7 +132,7 @@ class ReservationsTest {
         assertThat(alive(C, wants("n 172.16.165.2", "10.42.2.0/24"))).isEmpty();
     }
 
-    /** Agents up to 0.5.0 do not know the ages, and try all subnets again after a minute. */
+    /** Agents up to 0.5.0 do not know the ages of reservations, and try all subnets again after a minute. */
     @Test
     void olderAgentGetsAReservedSubnetIfNoneIsFree() throws InterruptedException {
         dies(B);

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The unreachable routes of host a, on a real kernel. */
+/** These tests check the unreachable routes of host a on a real kernel. */
 @Tag("netns")
 class UnreachablePrefixesTest {
     private static final Ipv4 NODE_IP = Ipv4.parse("172.16.165.33");
@@ -72,7 +72,7 @@ class UnreachablePrefixesTest {
                 List.of());
     }
 
-    /** One run of an agent that has these peers, one set after the other. Returns its lines of the status. */
+    /** Starts an agent, gives it each set of peers in turn, and returns its status lines about unreachable routes. */
     private String agent(String flags, String... peers) throws Exception {
         try (LinuxKernel kernel = LinuxKernel.open("tunl1");
                 UnreachablePrefixes prefixes = prefixes(flags)) {
@@ -209,7 +209,7 @@ class UnreachablePrefixesTest {
         });
     }
 
-    /** One run with these views. B departs for this reason before the last one. */
+    /** Starts an agent and applies each view. Host b then departs for this cause, and a last pass has no peers. */
     private void departs(String flags, Departure.Cause cause, PeerView... views) throws Exception {
         try (LinuxKernel kernel = LinuxKernel.open("tunl1");
                 UnreachablePrefixes prefixes = prefixes(flags)) {
@@ -255,7 +255,10 @@ class UnreachablePrefixesTest {
         });
     }
 
-    /** The subnet is from the previous run. Host b is removed or forgotten. */
+    /**
+     * An unreachable route remains from before the agent's start, and the first column names the owner of its subnet,
+     * if the owner is known. Host b is then removed or forgotten.
+     */
     @ParameterizedTest
     @CsvSource({
         "'', REMOVED, true",

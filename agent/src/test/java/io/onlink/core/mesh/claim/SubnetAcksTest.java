@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which choosers the member a acknowledges. */
+/** These tests check when member a acknowledges the subnet that another host wants to take. */
 class SubnetAcksTest {
     private static final Advertisement SELF = Claims.one("a 172.16.0.1 10.42.0.0/24");
     private static final Advertisement X = wants("x", "10.42.1.0/24", Feature.AWAITS_ACKNOWLEDGEMENTS);
@@ -53,7 +53,7 @@ class SubnetAcksTest {
                 .hasSize(2);
     }
 
-    /** x may have ended its search, and so would not give way to the lower name. */
+    /** Host x may already have taken the acknowledged subnet, and would then not yield to a rival with a lower name. */
     @Test
     void laterRivalGetsAnObjection() {
         Advertisement rival = wants("b", "10.42.1.0/24");

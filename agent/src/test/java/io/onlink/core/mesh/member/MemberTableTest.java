@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The rows of the table in {@link PeerState}, one after the other. Times are in seconds. */
+/** These tests check the rows of the table in {@link PeerState} in order. Times are in seconds. */
 class MemberTableTest {
     private static final Advertisement B = Claims.one("b 172.16.165.244 10.42.2.0/24");
     private static final Advertisement C = Claims.one("c 172.16.168.113 10.42.3.0/24");
@@ -54,7 +54,7 @@ class MemberTableTest {
         peers.gossip(new MembershipSnapshot(List.of(alive), Set.of(gone.boot()), List.of(), true), at(seconds));
     }
 
-    /** Asks the hosts that are due, and gives this answer for each. */
+    /** Gives this answer for each host whose liveness probe is due, and returns these hosts. */
     private List<Advertisement> ask(double seconds, Reachability answer) {
         List<Advertisement> asked = peers.due(at(seconds));
         asked.forEach(peer -> peers.answered(peer.name(), peer.boot(), answer, at(seconds)));
@@ -150,7 +150,7 @@ class MemberTableTest {
         Reservations.Held held = new Reservations.Held(B.name(), B.subnets().get(0));
         gossip(20, C, D, e);
         assertThat(held()).containsExactly(held);
-        // One node that says it is enough, and goes on.
+        // One objection is enough. This node adds none to C's objection, but keeps an objection that it already made.
         gossip(30, C.reserving(new Reservations(Optional.empty(), List.of(held))), D, e);
         assertThat(held()).isEmpty();
         assertThat(held(held)).containsExactly(held);
@@ -316,7 +316,7 @@ class MemberTableTest {
         assertThat(peers.left()).isOne();
     }
 
-    /** The agent was killed, restarted and told to leave, before gossip found its first run dead. */
+    /** Host b's agent is killed, restarted and told to leave before gossip declares the killed process dead. */
     @Test
     void leaveCountsForTheRunBeforeIt() {
         Advertisement second = run(B, 99, 2, "172.16.165.244");

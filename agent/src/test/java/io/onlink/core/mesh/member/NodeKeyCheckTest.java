@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which claims reach the member table. The member m has the mesh key, and a copy of all that b has advertised. */
+/**
+ * These tests check which claims pass the check of node keys and reach the member table. The hostile member m has the
+ * mesh key, and a copy of all that host b has advertised.
+ */
 class NodeKeyCheckTest {
     private static final String B = "b 172.16.165.2 10.42.2.0/24";
     private static final String B_ELSEWHERE = "b 172.16.165.9 10.42.2.0/24";
@@ -49,7 +52,7 @@ class NodeKeyCheckTest {
             (claim, known) -> asked.add(claim));
     private long now;
 
-    /** Returns the claims that count. */
+    /** Delivers these claims by gossip, and returns the claims that pass the check of node keys. */
     private List<Advertisement> hear(Advertisement... alive) {
         MembershipSnapshot passed =
                 check.filter(new MembershipSnapshot(List.of(alive), Set.of(), List.of(), true), confirmed, now);
@@ -95,7 +98,10 @@ class NodeKeyCheckTest {
         assertThat(hear(b, earlier)).containsExactly(b, earlier);
     }
 
-    /** That release has dropped the features that it does not know. A relayed peer could not confirm them. */
+    /**
+     * An earlier release stores a peer's claim without the features that the release does not know. The full claim must
+     * be accepted, because a peer behind a relay could not confirm the difference.
+     */
     @Test
     void peerStoredByAnEarlierReleaseNeedsNoConfirmation() {
         members.restore(List.of(b), Duration.ofHours(1), now);

@@ -10,22 +10,22 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
-/** These methods change a register as the loop does, for tests that have no loop. */
+/** These methods change a register of hosts as the agent's main loop does, for tests that run no such loop. */
 public final class Registers {
     private Registers() {}
 
-    /** Opens the register in a state directory. */
+    /** Opens the register of hosts that is stored in a state directory. */
     public static HostRegister in(Path state, InstantSource clock) {
         return new HostRegister(
                 ListFile.hosts(StateDirectory.of(state)), node -> false, clock, new HostRegister.Listener() {});
     }
 
-    /** Makes these hosts the only peers, and lets gossip hear all of them. */
+    /** Makes these hosts the only peers, and marks all of them as alive in gossip. */
     public static void hear(HostRegister register, Collection<Advertisement> peers) {
         pass(register, peers, Set.of());
     }
 
-    /** Makes these hosts the only peers. All other peers die. */
+    /** Makes these hosts the only peers, and marks those named in {@code silent} as silent. All other peers die. */
     public static void pass(HostRegister register, Collection<Advertisement> peers, Set<NodeName> silent) {
         List<NodeName> names = peers.stream().map(Advertisement::name).toList();
         for (HostRegister.Entry host : register.members()) {
@@ -38,7 +38,7 @@ public final class Registers {
         register.storeChanges();
     }
 
-    /** Ends the routes of a peer. */
+    /** Records that a peer has lost its routes for this cause, and asks the register to reserve its subnets. */
     public static void lose(HostRegister register, Advertisement peer, Departure.Cause cause) {
         register.lost(peer.name(), cause);
         register.reserve(peer.name(), peer.subnets());

@@ -125,7 +125,7 @@ class CoordinatorTest {
         mesh.join(mesh.firstKey);
         mesh.run(Duration.ofMinutes(5));
         host('a').remove(host('c'), Coordinator.Then.ROTATE);
-        // The removed host, under a new name.
+        // The removed host joins again under a new name.
         mesh.join(mesh.firstKey);
         mesh.hosts.forEach(ModelHost::look);
 

@@ -34,12 +34,15 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The real code of this package, with a disk in memory. It also plays the command's process. */
+/**
+ * This class models a host that runs the real key rotation code, with a disk in memory. It also stands in for the
+ * process of the {@code onlink} command.
+ */
 final class ModelHost implements KeyStore, Recipient.Listener {
     final NodeName name;
     final NodeKeyPair keys;
 
-    /** The jobs of all its commands. */
+    /** This list holds the output of every command that has run on this host. */
     final List<Transcript> jobs = new ArrayList<>();
 
     Advertisement claim;
@@ -49,10 +52,10 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     Set<Feature> features = Set.of(Feature.FORGETS);
     boolean running;
 
-    /** Only hosts on the same side reach each other. */
+    /** The host is on this side of a network partition. Only hosts on the same side reach each other. */
     int side;
 
-    /** Signs a statement. */
+    /** This function stands in for the authority, which signs the statement of what a command is about to do. */
     UnaryOperator<String> approve = statement -> KnownNode.NONE;
 
     private final ModelMesh mesh;
@@ -71,7 +74,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         this.keys = NodeKeyPair.generate(mesh.random);
     }
 
-    /** Begins a new run. */
+    /** Starts the agent with a new boot id. */
     void start() {
         long boot = mesh.random.nextLong() | 1;
         running = true;
@@ -130,7 +133,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         };
     }
 
-    /** Whether each has the key that the other encrypts with. */
+    /** Returns whether each of the two hosts has the mesh key with which the other host encrypts. */
     boolean understands(ModelHost other) {
         return keyring().keys().contains(other.keyring().keys().get(0))
                 && other.keyring().keys().contains(keyring().keys().get(0));
@@ -140,7 +143,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         return parts.hosts().exclusions.isRemoved(other.claim);
     }
 
-    /** Takes what gossip would report. */
+    /** Updates this host's peers to the hosts that gossip would report as alive. */
     void look() {
         if (running) {
             List<Advertisement> heard = mesh.hosts.stream()
@@ -180,19 +183,19 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         return out;
     }
 
-    /** {@code onlink key rotate}. */
+    /** Runs {@code onlink key rotate}. */
     void rotate(boolean force) {
         confirm(job((host, out) -> host.plan(force, out)), coordinator);
     }
 
-    /** {@code onlink remove NAME --yes}. */
+    /** Runs {@code onlink remove NAME --yes}. */
     void remove(ModelHost other, Coordinator.Then then) {
         statement(job((host, out) -> host.describe(other.name, out)))
                 .ifPresent(text -> confirm(
                         job((host, out) -> host.remove(other.name, approve.apply(text), then, out)), coordinator));
     }
 
-    /** {@code onlink forget --yes}. */
+    /** Runs {@code onlink forget --yes}. */
     void forget() {
         Transcript listed = job(Coordinator::listGone);
         mesh.run(Duration.ofSeconds(5));
@@ -225,7 +228,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                 .findFirst();
     }
 
-    /** The output and the errors of its commands. */
+    /** Returns the output and the errors of all commands that have run on this host. */
     String printed() {
         return jobs.stream()
                 .flatMap(job -> job.from(0).lines().stream())
@@ -241,7 +244,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
 
     @Override
     public Keyring keyring() {
-        // The simulation asks for each frame.
+        // The result is cached, because the simulation asks for the keys for each frame.
         List<Object> now = List.of(stored, file);
         if (!now.equals(source)) {
             source = now;

@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Host b gets orders that its peer a has signed, among them some that no honest coordinator sends. */
+/** In these tests host b gets orders that its peer a has signed, including orders that no honest host would send. */
 public class RecipientTest {
     private static final String SUPERSEDED = "another rotation has begun meanwhile";
 
@@ -74,7 +74,7 @@ public class RecipientTest {
                         OrderCodec.parse(Receipt.parser(), answer.getBody().toByteArray()));
     }
 
-    /** Empty if b obeys. */
+    /** Sends an order from host a, and returns host b's reason for refusing it, or an empty string if b obeys. */
     private String refusal(Order.Builder order) {
         return refusal(a, order);
     }
@@ -290,7 +290,7 @@ public class RecipientTest {
                 .allMatch(order -> refusal(order).equals("it cannot read the order"));
     }
 
-    /** For {@code BadFramesTest}. */
+    /** Returns an adapter through which {@code BadFramesTest} sends valid and invalid orders to host b. */
     public Topic topic() throws Exception {
         return new Topic() {
 

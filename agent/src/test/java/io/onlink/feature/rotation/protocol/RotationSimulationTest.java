@@ -14,7 +14,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Rotations and removals, also at the same time, while hosts crash, the network splits and disks fill. -Drotation.seeds=2000 runs more. */
+/**
+ * This test rotates keys and removes hosts, also concurrently, while hosts crash, the network splits and disks fill.
+ * {@code -Drotation.seeds=2000} runs more simulations.
+ */
 class RotationSimulationTest {
     private final Set<ModelHost> removed = new HashSet<>();
     private final Set<List<Object>> retired = new HashSet<>();
@@ -38,7 +41,7 @@ class RotationSimulationTest {
             for (int commands = 1 + random.nextInt(2); commands > 0; commands--) {
                 mesh.after(Duration.ofMillis(random.nextInt(300)), () -> command(forces && random.nextBoolean()));
             }
-            // A rotation takes about half a second.
+            // The faults start within 700 ms, because a rotation takes about half a second.
             for (int faults = random.nextInt(3); faults > 0; faults--) {
                 mesh.after(Duration.ofMillis(random.nextInt(700)), this::fault);
             }
@@ -60,7 +63,7 @@ class RotationSimulationTest {
         }
     }
 
-    /** Running the command again leaves one key, which no removed host has. */
+    /** Rotates once more, and checks that all members then share a single key, which no removed host has. */
     private void finish(List<ModelHost> members) {
         ModelHost last = members.get(0);
         int before = last.printed().length();
@@ -116,7 +119,7 @@ class RotationSimulationTest {
         }
     }
 
-    /** Whether a command has removed it, or has said that it leaves it behind. */
+    /** Returns whether a command has removed the host, or has listed it as left behind by a rotation. */
     private boolean isNamed(ModelHost host) {
         return removed.contains(host)
                 || mesh.hosts.stream()
@@ -124,7 +127,10 @@ class RotationSimulationTest {
                                 one.printed().matches("(?s).*are left behind:\n(  [^\n]*\n)*  " + host.name + ": .*"));
     }
 
-    /** At every moment, whatever has been interrupted. */
+    /**
+     * Checks what must hold at every moment, even after an interrupted command: two hosts understand each other unless
+     * a command has removed or listed one of them, and no host uses a key that it has retired.
+     */
     private void check() {
         for (ModelHost host : mesh.hosts) {
             for (ModelHost other : mesh.hosts) {

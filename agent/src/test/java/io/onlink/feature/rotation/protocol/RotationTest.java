@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What happens between the plan of host a and its rotation, while a person reads the list of hosts. */
+/** These tests cover events after host a has planned a key rotation, while a person reads the list of hosts. */
 class RotationTest {
     private static final Duration ENOUGH = Duration.ofSeconds(20);
 
@@ -25,7 +25,7 @@ class RotationTest {
         return mesh.hosts.get(name - 'a');
     }
 
-    /** Runs a command on a, to its end. */
+    /** Runs a command on host a until the command ends. */
     private Transcript run(BiConsumer<Coordinator, Transcript> command) {
         host('a').jobs.clear();
         Transcript out = host('a').job(command);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Short-lived hosts, and {@code onlink forget}. */
+/** These tests cover ephemeral hosts and {@code onlink forget}. */
 class TurnoverTest {
     private ModelMesh mesh = new ModelMesh(1, 4, Optional.empty());
 
@@ -130,7 +130,7 @@ class TurnoverTest {
     @ValueSource(strings = {"forget", "remove"})
     void orderReachesAMemberAfterAShortOutage(String command) {
         stop('d');
-        // Gossip goes on hearing c, so no member sees it return.
+        // Host c misses the orders but stays alive in gossip, so no member sees c return.
         mesh.drops = frame -> frame.to().equals(host('c'));
         mesh.after(Duration.ofSeconds(20), () -> mesh.drops = frame -> false);
 
