@@ -27,13 +27,29 @@ launch() {
 # start_agent HOST [OPTION...]
 start_agent() { agent_command "$@" && launch "$1" "${AGENT_COMMAND[@]}"; }
 
-# stop_agent HOST [SIGNAL]: waits until the agent has ended.
-stop_agent() {
-  stop_process "${AGENT_PID[$1]}" "${2:-TERM}"
+# agent_ends_with HOST STATUS [SECONDS]: whether the agent ends with that exit status, soon or within that time.
+# Systemd acts on the status, so every wait for the end of an agent checks it. docs/reference/commands.md lists them.
+agent_ends_with() {
+  local status=0
+  if ! within "${3:-$PATIENCE}" ended "${AGENT_PID[$1]}"; then
+    say "   the agent of ${1^^} still runs"
+    return 1
+  fi
+  wait "${AGENT_PID[$1]}" 2>/dev/null || status=$?
   unset "AGENT_PID[$1]"
+  ((status == $2)) || ! say "   the agent of ${1^^} has ended with the status $status"
 }
-kill_agent() { stop_agent "$1" KILL; }
 
+# stop_agent HOST, kill_agent HOST: send SIGTERM or SIGKILL, and wait for the end of the agent.
+# The scenario fails unless the status is that of the signal, so it also fails if the agent had ended before.
+stop_agent() { signal_agent "$1" TERM 143; }
+kill_agent() { signal_agent "$1" KILL 137; }
+signal_agent() {
+  kill "-$2" "${AGENT_PID[$1]}" 2>/dev/null || true
+  agent_ends_with "$1" "$3" 2>/dev/null || wrong "SIG$2 ends the agent of ${1^^} with the status $3"
+}
+
+# To wait for the end of an agent, use agent_ends_with. The negation of this function would accept a crash.
 agent_runs() { [[ -n ${AGENT_PID[$1]:-} ]] && ! ended "${AGENT_PID[$1]}"; }
 
 # with_release VERSION COMMAND...: for the command, "onlink" is that release.

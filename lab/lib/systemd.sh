@@ -12,6 +12,11 @@ PATIENCE=180 POLL=1 PING_RATE=5 PING_WAIT=5
 # The process id of each running host's systemd, and the public address of each host behind 1:1 NAT.
 declare -A INIT=() PUBLIC_IP=()
 
+# The ends of an agent that systemd may log, as an extended regular expression. All others fail the scenario.
+# With 69 and 78, the agent asks for another start. Systemd uses the statuses from 200 on before the agent runs.
+# A scenario that sends SIGKILL adds "|9/KILL".
+ALLOWED_ENDS='(69|78|143|2[0-9][0-9])/.*'
+
 # at HOST LINE: runs a line of shell on the host. All hosts share its working directory, FILES, which has the packages.
 FILES=/run/lab/files
 at() { nsenter -t "${INIT[$1]}" -m -u -i -n -p -r sh -ec "cd $FILES; $2"; }
@@ -74,12 +79,17 @@ shut_down() {
 }
 
 # save_log HOST: appends what the agent has logged since the last call to the host's log.
+# The host's file "ends" gets what systemd has logged about the service.
 # With a cursor file, journalctl fails if the service has not run since the boot.
 # shellcheck disable=SC2016 # for the host's shell
 save_log() {
   at "$1" 'journalctl --sync; units=$(journalctl -F _SYSTEMD_UNIT); echo "$units" | grep -qx onlink.service || exit 0
-    journalctl -q -o cat --cursor-file /run/cursor _SYSTEMD_UNIT=onlink.service' >>"$LAB_RUN/$1/log"
+    journalctl -q -o cat --cursor-file /run/cursor _SYSTEMD_UNIT=onlink.service' >>"$LAB_RUN/$1/log" || return
+  at "$1" 'journalctl -q -o cat _PID=1 UNIT=onlink.service' >>"$LAB_RUN/$1/ends"
 }
+
+# wrong_ends FILE: prints the ends of an agent in that file of save_log that ALLOWED_ENDS lacks.
+wrong_ends() { sed -En "/Main process exited/ { \%status=($ALLOWED_ENDS)\$%! p }" "$1"; }
 
 read_journals() {
   local host log
@@ -90,6 +100,9 @@ read_journals() {
   done
   ((!FAILING)) || dmesg | sed -E '/: port [0-9]+\(|promiscuous mode|allmulticast|ADDRCONF/d' | tail -n 40
   for log in "$LAB_RUN"/*/log; do grep -q ' INFO ' "$log" || wrong "$log has lines of an agent"; done
+  for log in "$LAB_RUN"/*/ends; do
+    [[ ! -e $log ]] || lacks . wrong_ends "$log" || wrong "$log has only expected exit statuses"
+  done
 }
 
 # --- Onlink on these hosts ---
@@ -130,6 +143,12 @@ add_ipv6() {
 runs_version() { [[ $(metric_label "$1" onlink_build_info version) == "$(dpkg-deb -f "$FILES/$2" Version | sed 's/+.*//')" ]]; }
 service_state() { at "$1" "systemctl show -P $2 onlink"; }
 service_has() { [[ $(service_state "$1" "$2") == "$3" ]]; }
+
+# service_ended_with HOST STATUS: whether the agent has exited with that status, and systemd does not start it again.
+# The code 1 says that the process has exited, and was not killed.
+service_ended_with() {
+  service_has "$1" ActiveState inactive && service_has "$1" ExecMainCode 1 && service_has "$1" ExecMainStatus "$2"
+}
 
 # rotated_by LINE HOST...: whether LINE on the first host gives a new mesh key to exactly these hosts, and they keep no other one.
 rotated_by() {

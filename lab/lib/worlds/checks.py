@@ -321,7 +321,7 @@ def access(mesh: Mesh, step: Step) -> Iterator[str]:
 
 @check()
 def agents(mesh: Mesh, step: Step) -> Iterator[str]:
-    """no agent ends unasked or logs a stack trace"""
+    """no agent ends unasked or with a wrong status, or logs a stack trace"""
     for host in mesh.hosts.values():
         while host.exits:
             code = host.exits.pop()

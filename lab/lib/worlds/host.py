@@ -44,7 +44,8 @@ class Host:
         self.subnets: list[Subnet] = []
         self.agent: subprocess.Popen[bytes] | None = None
         self.lock = threading.RLock()
-        self.exits: list[int] = []  # of agents that the tester has not stopped
+        self.exits: list[int] = []  # The exit statuses that no signal of the tester explains.
+        self.last_ended: subprocess.Popen[bytes] | None = None  # The last agent that has ended on its own.
         self.key = self.backup_key = 0  # the number of rotations that the disk has seen
         self.at_boot: set[str] = set()
         self.wiped = False
@@ -121,6 +122,7 @@ class Host:
             if self.agent is not agent:
                 return
             self.exits.append(status)
+            self.last_ended = agent
             if status == 0:
                 self.agent = None
         time.sleep(RESTART_SECONDS)
@@ -129,13 +131,17 @@ class Host:
                 self.start()
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> None:
+        """Ends the agent. If its exit status is not that of the signal, the check `agents` reports the status."""
         with self.lock:
             agent, self.agent = self.agent, None
-        if agent:
+        if agent and agent is not self.last_ended:
             agent.send_signal(how)
             if not within(30, lambda: agent.returncode is not None, 0.1):
                 agent.kill()
                 raise Stop(f"the agent of {self.name} still runs 30 s after {how.name}")
+            # Python gives a negative status if the process has no handler for the signal, as early in Java's start.
+            if agent.returncode not in (128 + how, -how):
+                self.exits.append(agent.returncode)
 
     def send(self, how: int) -> None:
         assert self.agent

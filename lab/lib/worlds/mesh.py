@@ -159,7 +159,7 @@ class Mesh:
         command()
         self.await_removal(host)
         if not within(30, lambda: not host.agent):
-            raise Stop(f"the agent of {host.name} still runs")
+            raise Stop(f"the agent of {host.name} has not ended with the status 0; its statuses: {host.exits}")
         host.exits.remove(0)
         self.clean_up(host)
 

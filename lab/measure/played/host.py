@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import os
+import signal
 import socket
 import subprocess
 import tempfile
@@ -105,7 +106,8 @@ class Host:
 
     def restart(self) -> None:
         self.agent.terminate()
-        self.agent.wait()
+        if self.agent.wait() != 128 + signal.SIGTERM:
+            raise Failure(f"SIGTERM has ended the agent with the status {self.agent.returncode}")
         self.agent = self.start()
 
     def answer(self) -> list[str]:

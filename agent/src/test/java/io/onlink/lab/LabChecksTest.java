@@ -44,6 +44,20 @@ class LabChecksTest {
     }
 
     @Test
+    void expectedExitStatusesPassTheScenario() {
+        String commands = """
+                sh -c 'exit 69' & AGENT_PID[a]=$!
+                claim it agent_ends_with a 69
+                for end in stop_agent kill_agent; do
+                  sleep 600 & AGENT_PID[a]=$!
+                  soon grep -qx sleep /proc/$!/comm
+                  $end a
+                done
+                """;
+        assertThat(scenario(commands, "")).startsWith("0: ").contains("All 1 claims are true");
+    }
+
+    @Test
     void stackTraceFailsTheScenario() {
         assertThat(scenario("claim it true", entry("surprise")))
                 .startsWith("1: ")
@@ -67,6 +81,10 @@ class LabChecksTest {
                 "LAB_IDLE=1 claim it promptly 0 pause 0.01",
                 "claim it eventually 0 false",
                 "PATIENCE=0 await it false; claim it true",
+                "sh -c 'exit 70' & AGENT_PID[a]=$!; claim it agent_ends_with a 0",
+                "sleep 600 & AGENT_PID[a]=$!; claim it agent_ends_with a 143 0; kill $!",
+                "sh -c 'exit 70' & AGENT_PID[a]=$!; soon ended $!; stop_agent a; claim it true",
+                "true & AGENT_PID[a]=$!; soon ended $!; kill_agent a; claim it true",
                 "part_one() { claim it true; }; run_parts one two"
             })
     void everyKindOfFailureFailsTheScenario(String commands) {
