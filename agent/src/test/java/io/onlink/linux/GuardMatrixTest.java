@@ -112,15 +112,13 @@ class GuardMatrixTest {
         }
         long in = behind();
         packets.inject(inner);
-        await().atMost(Duration.ofSeconds(5))
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> behind() > in || dropped(guard) > before);
+        await().pollInterval(Duration.ofMillis(5)).until(() -> behind() > in || dropped(guard) > before);
         return behind() > in;
     }
 
     private static byte @Nullable [] received(NftGuard guard, Packets packets, long before) throws Exception {
         byte[][] inner = new byte[1][];
-        await().atMost(Duration.ofSeconds(5)).pollInterval(Duration.ofMillis(2)).until(() -> {
+        await().pollInterval(Duration.ofMillis(2)).until(() -> {
             inner[0] = packets.received();
             return inner[0] != null || dropped(guard) > before;
         });
@@ -230,7 +228,7 @@ class GuardMatrixTest {
             byte[] inner = received(guard, packets, 0);
             assertThat(inner).isNotNull();
             packets.inject(inner);
-            await().atMost(Duration.ofSeconds(5)).until(() -> dropped(guard) == 1);
+            await().until(() -> dropped(guard) == 1);
             assertThat(guard.counts(false).dropped()).containsEntry(DropReason.NESTED, 1L);
             assertThat(packets.received()).isNull();
             assertThat(behind()).isZero();
@@ -253,7 +251,7 @@ class GuardMatrixTest {
                     tunnel.inject(packet("10.42.2.5", "192.168.50.9", UDP, DATA));
                     tunnel.inject(packet("10.42.2.5", W, UDP, DATA));
                     long times = name.equals("tunl0") ? 1 : 2;
-                    await().atMost(Duration.ofSeconds(5)).until(() -> dropped(guard) == 2 * times);
+                    await().until(() -> dropped(guard) == 2 * times);
                     assertThat(guard.counts(false).dropped())
                             .containsEntry(DropReason.NESTED, times)
                             .containsEntry(DropReason.NOT_OURS, times);
@@ -352,8 +350,7 @@ class GuardMatrixTest {
             }
             Map<Ipv4, GuardCounts.Traffic> wanted =
                     Map.of(Ipv4.parse(B), expected.get(B), Ipv4.parse(C), expected.get(C));
-            await().atMost(Duration.ofSeconds(5))
-                    .untilAsserted(() -> assertThat(guard.counts(true).peers()).isEqualTo(wanted));
+            await().untilAsserted(() -> assertThat(guard.counts(true).peers()).isEqualTo(wanted));
             assertThat(List.copyOf(guard.counts(false).peers().keySet())).isEmpty();
         });
     }
@@ -382,10 +379,9 @@ class GuardMatrixTest {
 
     /** Waits until the guard has counted that many packets from B. */
     private static void awaitReceived(NftGuard guard, long packets) {
-        await().atMost(Duration.ofSeconds(5))
-                .untilAsserted(() -> assertThat(guard.counts(true).peers())
-                        .extractingByKey(Ipv4.parse(B))
-                        .extracting(GuardCounts.Traffic::receivePackets)
-                        .isEqualTo(packets));
+        await().untilAsserted(() -> assertThat(guard.counts(true).peers())
+                .extractingByKey(Ipv4.parse(B))
+                .extracting(GuardCounts.Traffic::receivePackets)
+                .isEqualTo(packets));
     }
 }

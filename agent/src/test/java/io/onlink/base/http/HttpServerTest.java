@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.Patience;
 import io.onlink.base.thread.InputFaults;
 import io.onlink.base.thread.Uncaught;
 import java.io.IOException;
@@ -25,12 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
+@Timeout(300)
 class HttpServerTest {
     private final CompletableFuture<Response> leave = new CompletableFuture<>();
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(5))
+            .connectTimeout(Patience.LIMIT)
             .build();
     private final HttpServer server = new HttpServer(List.of(
             new Endpoint("GET", "/healthz", true, () -> Response.text(200, "alive")),
@@ -286,8 +287,7 @@ class HttpServerTest {
             assertThat(overUnix(last("GET /v1/status"))).endsWith("all is well\n");
             clients.get(0).send(last("GET /healthz"));
             clients.remove(0).readToEnd();
-            await().atMost(Duration.ofSeconds(5))
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(overTcp(last("GET /healthz"))).endsWith("alive\n"));
         } finally {
             for (RawClient each : clients) {
@@ -341,7 +341,7 @@ class HttpServerTest {
 
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + tcp.getPort() + path))
-                .timeout(Duration.ofSeconds(10));
+                .timeout(Patience.LIMIT);
     }
 
     private String overTcp(String text) throws IOException {

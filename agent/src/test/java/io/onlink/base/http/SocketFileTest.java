@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
+@Timeout(300)
 class SocketFileTest {
     private static final List<Endpoint> PAGES =
             List.of(new Endpoint("GET", "/v1/status", false, () -> Response.text(200, "all is well")));

@@ -1,6 +1,7 @@
 package io.onlink.base.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
@@ -62,6 +63,12 @@ class LoggingTest {
         }
     }
 
+    /** Waits for the last line, because {@link Logging#end} waits only a second for the writer. */
+    private String writtenUpTo(String end) {
+        await().until(() -> written().endsWith(end));
+        return written();
+    }
+
     @Test
     void blockedOutputDoesNotBlockTheAgent() throws InterruptedException {
         Logging.begin("INFO", false);
@@ -73,7 +80,7 @@ class LoggingTest {
         assertThat(written()).isEmpty();
         reader.countDown();
         Logging.end();
-        List<String> lines = written().lines().toList();
+        List<String> lines = writtenUpTo("standard error was blocked\n").lines().toList();
         assertThat(lines).hasSizeGreaterThan(1000);
         assertThat(lines.get(lines.size() - 1))
                 .endsWith("WARN  " + (3002 - lines.size())
@@ -88,7 +95,7 @@ class LoggingTest {
             LOG.info("line {}.", i);
         }
         Logging.end();
-        assertThat(written().lines()).hasSize(50_000).last().asString().endsWith("line 50000.");
+        assertThat(writtenUpTo("line 50000.\n").lines()).hasSize(50_000);
     }
 
     @Test
@@ -97,7 +104,7 @@ class LoggingTest {
         Logging.begin("INFO", true);
         LOG.atWarn().addKeyValue("peer", "b").log("{} is \"away\"", "b");
         Logging.end();
-        assertThat(written())
+        assertThat(writtenUpTo("}\n"))
                 .matches("\\{\"timestamp\":[0-9]{13},\"nanoseconds\":[0-9]+,\"level\":\"WARN\",\"threadName\":\"main\","
                         + "\"loggerName\":\"io.onlink.base.log.LoggingTest\",\"kvpList\": \\[\\{\"peer\":\"b\"}\\],"
                         + "\"throwable\":null,\"message\":\"b is \\\\\"away\\\\\"\"}\n");

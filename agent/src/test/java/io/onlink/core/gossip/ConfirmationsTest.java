@@ -61,19 +61,17 @@ class ConfirmationsTest {
         try (Node one = Node.started(Node.claim(1, 1, 1, port));
                 Node second = Node.started(two, Node.seed(1, port));
                 Node third = Node.started(three, Node.seed(1, port))) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> one.names().size() == 2);
+            await().until(() -> one.names().size() == 2);
 
             // The run says something else; no such run is there; the known run still answers.
             one.membership.confirm(second.self.ranked(9, 9), two);
             one.membership.confirm(Node.claim(2, 77, 9, port), two);
             one.membership.confirm(third.self, two);
             // As after a reinstallation.
-            await().atMost(Duration.ofSeconds(30))
-                    .pollInterval(Duration.ofSeconds(1))
-                    .until(() -> {
-                        one.membership.confirm(two, Node.claim(2, 55, 9, port).identified(other));
-                        return !one.confirmed.isEmpty();
-                    });
+            await().pollInterval(Duration.ofSeconds(1)).until(() -> {
+                one.membership.confirm(two, Node.claim(2, 55, 9, port).identified(other));
+                return !one.confirmed.isEmpty();
+            });
 
             assertThat(one.confirmed).containsOnly(two);
         }

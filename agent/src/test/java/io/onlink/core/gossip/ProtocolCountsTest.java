@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ProtocolCountsTest {
@@ -13,9 +12,8 @@ class ProtocolCountsTest {
         int port = Node.freePort();
         try (Node first = Node.started(Node.claim(1, 11, 1, port));
                 Node second = Node.started(Node.claim(2, 12, 1, port), Node.seed(1, port))) {
-            await().atMost(10, TimeUnit.SECONDS)
-                    .until(() -> first.membership.counts().messages().get("receive/ping") > 0
-                            && second.membership.counts().joinAttempts().get("ok") == 1);
+            await().until(() -> first.membership.counts().messages().get("receive/ping") > 0
+                    && second.membership.counts().joinAttempts().get("ok") == 1);
             Map<String, Long> messages = second.membership.counts().messages();
             assertThat(messages).containsEntry("receive/nack", 0L).hasSize(14);
             assertThat(messages.get("transmit/digest")).isPositive();

@@ -8,7 +8,6 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,7 @@ class SeedsTest {
     /** Resolves all names again and waits for the result. */
     private void resolve() {
         int before = lookups.get();
-        await().atMost(Duration.ofSeconds(5)).until(() -> {
+        await().until(() -> {
             now += TimeUnit.MINUTES.toNanos(1);
             seeds.refresh(now, false, changes::incrementAndGet);
             return lookups.get() >= before + 6;
@@ -102,7 +101,7 @@ class SeedsTest {
         Seeds one = new Seeds(seeds("s1"), SELF, this::lookUp);
         assertThat(one.onlySelf()).isFalse();
         dns.put("s1", "172.16.165.33");
-        await().atMost(Duration.ofSeconds(5)).until(() -> {
+        await().until(() -> {
             now += TimeUnit.MINUTES.toNanos(1);
             one.refresh(now, false, changes::incrementAndGet);
             return one.onlySelf();

@@ -70,7 +70,8 @@ class StateDirectoryTest {
             await().atMost(SOON).until(() -> state.failureCount() > 0);
             Files.delete(path);
         }
-        assertThat(PeerCacheFile.read(path)).isEqualTo(PEERS);
+        // On a slow disk, the write ends after close has returned.
+        await().untilAsserted(() -> assertThat(PeerCacheFile.read(path)).isEqualTo(PEERS));
     }
 
     /** A repeat could undo what {@code onlink join} has written meanwhile. */

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.Patience;
 import io.onlink.linux.Namespace;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -215,7 +216,7 @@ class AccessPacketsTest {
                 Policies.install(config("allow=none"), PEERS);
                 client.getOutputStream().write(1);
                 answering.getOutputStream().write(2);
-                outgoing.setSoTimeout(10_000);
+                outgoing.setSoTimeout(Patience.MILLIS);
                 assertThat(outgoing.getInputStream().read()).isEqualTo(2);
                 awaitDenied(1);
                 assertThat(served.getInputStream().available()).isZero();
@@ -269,7 +270,7 @@ class AccessPacketsTest {
                 try (DatagramSocket client = web.there(DatagramSocket::new)) {
                     client.send(packet);
                 }
-                server.setSoTimeout(10_000);
+                server.setSoTimeout(Patience.MILLIS);
                 server.receive(packet);
                 server.connect(packet.getSocketAddress());
                 server.send(packet);

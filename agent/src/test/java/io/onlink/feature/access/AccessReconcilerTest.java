@@ -9,6 +9,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.onlink.Patience;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ipv4;
@@ -324,7 +325,7 @@ class AccessReconcilerTest {
                     pass(access, plan(many(round % 4 == 3 ? 0 : 3000 + round % 2)));
                 }
                 done.set(true);
-                assertThat(flood.get(10, TimeUnit.SECONDS)).isGreaterThan(100);
+                assertThat(flood.get(Patience.SECONDS, TimeUnit.SECONDS)).isGreaterThan(100);
                 assertThat(AccessTable.denied()).isZero();
                 assertThat(repairs).hasValue(0);
             }

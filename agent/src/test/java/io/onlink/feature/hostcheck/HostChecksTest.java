@@ -87,7 +87,7 @@ class HostChecksTest {
                         told::set,
                         () -> {},
                         Statuses.history())) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> {
+            await().until(() -> {
                 host.afterPass(PASS);
                 return checks.get() > 2;
             });

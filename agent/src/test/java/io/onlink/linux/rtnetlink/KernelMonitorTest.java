@@ -5,6 +5,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.Patience;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.thread.Uncaught;
@@ -99,7 +100,7 @@ class KernelMonitorTest {
                         .isEmpty();
                 try (KernelMonitor monitor = KernelMonitor.start(kernel, counter)) {
                     run(command);
-                    await().atMost(10, TimeUnit.SECONDS).until(() -> counter.changes.get() > 0);
+                    await().until(() -> counter.changes.get() > 0);
                     assertThat(monitor).isNotNull();
                 }
                 assertThat(counter.overruns).hasValue(0);
@@ -115,7 +116,7 @@ class KernelMonitorTest {
                     KernelMonitor monitor = KernelMonitor.start(kernel, counter)) {
                 assertThat(kernel.apply(List.of(new Change.AddRoute(ROUTE), new Change.DeleteRoute(ROUTE))))
                         .isEmpty();
-                await().atMost(10, TimeUnit.SECONDS).until(() -> counter.echoes.size() == 2);
+                await().until(() -> counter.echoes.size() == 2);
                 assertThat(counter.echoes).containsExactly("add 10.42.2.0/24", "del 10.42.2.0/24");
                 assertThat(monitor.overruns()).isZero();
                 assertThat(kernel.counts().requests())
@@ -134,7 +135,7 @@ class KernelMonitorTest {
                 assertThat(kernel.apply(List.of(new Change.AddRoute(ROUTE)))).isEmpty();
                 Process ip = new ProcessBuilder("ip", "route", "del", "10.42.2.0/24").start();
                 assertThat(ip.waitFor()).isZero();
-                await().atMost(10, TimeUnit.SECONDS).until(() -> !counter.touches.isEmpty());
+                await().until(() -> !counter.touches.isEmpty());
                 assertThat(counter.touches).containsExactly("10.42.2.0/24 " + ip.pid());
                 assertThat(monitor).isNotNull();
             }
@@ -182,7 +183,7 @@ class KernelMonitorTest {
                 // Notifications arrive in order. If this one is the first that is reported, the earlier ones were
                 // ignored.
                 run("ip route del 10.42.2.0/24");
-                await().atMost(10, TimeUnit.SECONDS).until(() -> counter.changes.get() > 0);
+                await().until(() -> counter.changes.get() > 0);
                 assertThat(counter.changes).hasValue(1);
                 assertThat(monitor).isNotNull();
             }
@@ -203,7 +204,7 @@ class KernelMonitorTest {
                 run("ip route del 10.42.2.0/24 table 99");
                 assertThat(counter.changes).hasValue(0);
                 run("ip route del 10.42.2.0/24");
-                await().atMost(10, TimeUnit.SECONDS).until(() -> counter.changes.get() > 0);
+                await().until(() -> counter.changes.get() > 0);
                 assertThat(counter.changes).hasValue(1);
             }
         });
@@ -229,13 +230,13 @@ class KernelMonitorTest {
                     port -> false,
                     counter,
                     () -> sockets.isEmpty() ? last.open() : sockets.remove().open())) {
-                await().atMost(10, TimeUnit.SECONDS).until(() -> counter.overruns.get() == 1);
+                await().until(() -> counter.overruns.get() == 1);
                 assertThat(counter.failures)
                         .containsExactly(
                                 "cannot read the kernel's notifications: errno 88, the kernel rejected the request",
                                 "cannot open a netlink socket");
                 run("ip route add 10.42.5.0/24 dev far proto 114");
-                await().atMost(10, TimeUnit.SECONDS).until(() -> counter.changes.get() > 0);
+                await().until(() -> counter.changes.get() > 0);
                 assertThat(monitor).isNotNull();
             }
         });
@@ -288,7 +289,7 @@ class KernelMonitorTest {
             };
             try (KernelMonitor monitor = KernelMonitor.start(port -> false, slow, 4096)) {
                 run("ip route add 10.43.0.0/24 dev far proto 114");
-                assertThat(held.await(10, TimeUnit.SECONDS)).isTrue();
+                assertThat(held.await(Patience.SECONDS, TimeUnit.SECONDS)).isTrue();
                 StringBuilder batch = new StringBuilder();
                 for (int i = 0; i < 200; i++) {
                     batch.append("route add 10.42.").append(i).append(".0/24 dev far proto 114\n");
@@ -296,7 +297,7 @@ class KernelMonitorTest {
                 Namespace.feed("ip -batch -", batch.toString());
                 assertThat(overruns).hasValue(0);
                 hold.countDown();
-                await().atMost(10, TimeUnit.SECONDS).until(() -> overruns.get() > 0);
+                await().until(() -> overruns.get() > 0);
                 // The kernel's counter confirms that the socket's buffer was full (ENOBUFS).
                 assertThat(dropped()).isPositive();
                 assertThat(monitor).isNotNull();
@@ -332,8 +333,7 @@ class KernelMonitorTest {
                 assertThat(dropped()).isPositive();
                 int before = counter.changes.get() + counter.overruns.get();
                 run("ip route flush proto 114");
-                await().atMost(10, TimeUnit.SECONDS)
-                        .until(() -> counter.changes.get() + counter.overruns.get() > before);
+                await().until(() -> counter.changes.get() + counter.overruns.get() > before);
                 assertThat(monitor).isNotNull();
             }
         });

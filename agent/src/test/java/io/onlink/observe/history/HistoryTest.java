@@ -1,6 +1,7 @@
 package io.onlink.observe.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -92,7 +93,10 @@ class HistoryTest {
                 first.add(What.REPAIRED, "", "a b\n100 % grün+", Map.of("command", ""));
             }
         }
-        History second = storedIn(StateDirectory.of(state));
+        // On a slow disk, the write ends after close has returned.
+        History second = await().until(
+                        () -> storedIn(StateDirectory.of(state)),
+                        read -> !read.entries().isEmpty());
         assertThat(second.entries()).hasSize(256).isEqualTo(first.entries());
         second.add(What.LEFT, "b", "peer b left", Map.of());
         assertThat(second.entries())

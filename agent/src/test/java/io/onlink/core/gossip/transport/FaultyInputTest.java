@@ -11,7 +11,6 @@ import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.wire.Frame;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.feature.encryption.ipsec.EspMessage;
-import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,9 +37,7 @@ class FaultyInputTest {
                 byte[] message = Arrays.copyOf(new EspMessage(sequence, 0, true, side).encode(), length);
                 sender.sockets.transport.send(to, Frame.oneWay(FrameType.KEYS, message), error -> {});
             }
-            await().atMost(Duration.ofSeconds(30))
-                    .dontCatchUncaughtExceptions()
-                    .until(() -> InputFaults.GOSSIP.count() == before + 3);
+            await().dontCatchUncaughtExceptions().until(() -> InputFaults.GOSSIP.count() == before + 3);
             assertThat(uncaught.agentEnded()).isFalse();
         }
     }

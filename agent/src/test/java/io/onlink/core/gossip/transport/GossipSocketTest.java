@@ -38,7 +38,7 @@ class GossipSocketTest {
                 assertThat(sender.send(ByteBuffer.allocate(1), to)).isOne();
             }
             filled.complete(socket);
-            await().atMost(30, TimeUnit.SECONDS).until(() -> backlogs.size() == 4);
+            await().until(() -> backlogs.size() == 4);
 
             assertThat(backlogs).containsExactly(0L, 30L, 230L, 260L);
             assertThat(group.submit(socket::backlog).get(30, TimeUnit.SECONDS)).isZero();
@@ -67,12 +67,12 @@ class GossipSocketTest {
                 assertThat(sender.send(ByteBuffer.allocate(1), to)).isOne();
             }
             filled.complete(true);
-            await().atMost(30, TimeUnit.SECONDS).until(() -> !lengths.isEmpty());
+            await().until(() -> !lengths.isEmpty());
             assertThat(group.submit(lengths::size).get(30, TimeUnit.SECONDS)).isEqualTo(20);
 
             assertThat(sender.send(ByteBuffer.allocate(2), to)).isEqualTo(2);
 
-            await().atMost(30, TimeUnit.SECONDS).until(() -> lengths.contains(2));
+            await().until(() -> lengths.contains(2));
             assertThat(lengths).hasSize(21);
         } finally {
             var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -107,7 +107,7 @@ class GossipSocketTest {
             long before = InputFaults.GOSSIP.count();
             assertThat(sender.send(ByteBuffer.wrap(new byte[] {0}), to)).isOne();
             assertThat(sender.send(ByteBuffer.wrap(new byte[] {1}), to)).isOne();
-            await().atMost(30, TimeUnit.SECONDS).until(() -> InputFaults.GOSSIP.count() == before + 2);
+            await().until(() -> InputFaults.GOSSIP.count() == before + 2);
             assertThat(caught).isNotDone();
         } finally {
             var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);

@@ -30,6 +30,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -155,6 +156,7 @@ class HostileMembershipTest extends LoopbackMesh {
     void newHostWithAnotherKeyIsReported() throws MembershipException {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger("io.onlink.core.gossip");
+        log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger.addAppender(log);
         try {

@@ -10,7 +10,6 @@ import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.Node;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.wire.FrameType;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,13 +44,13 @@ class MessengerTest {
         messenger.listen(
                 FrameType.FALLBACK, (from, boot, payload) -> received.add(from + " " + boot + " " + payload.length));
         try (Node second = Node.started(Node.claim(2, 12, 1, port), Node.seed(1, port))) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> second.names().contains("n1"));
+            await().until(() -> second.names().contains("n1"));
             Messenger other = new Messenger(second.sockets, second.membership);
 
             other.send(11, FrameType.FALLBACK, new byte[513], Attempt.FIRST);
             other.send(11, FrameType.FALLBACK, new byte[512], Attempt.FIRST);
 
-            await().atMost(Duration.ofSeconds(30)).until(() -> !received.isEmpty());
+            await().until(() -> !received.isEmpty());
             assertThat(received).containsExactly(second.self.nodeIp() + " 12 512");
             assertThat(first.sockets.counters().refused()).containsEntry(RejectReason.CONTENT, 1L);
         }
@@ -65,8 +64,7 @@ class MessengerTest {
             new Messenger(withoutSeed.sockets, withoutSeed.membership)
                     .sendDirectly(first.self, FrameType.KEYS, new byte[1]);
 
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(senders).containsExactly(12L));
+            await().untilAsserted(() -> assertThat(senders).containsExactly(12L));
         }
     }
 

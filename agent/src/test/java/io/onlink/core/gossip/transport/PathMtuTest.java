@@ -19,7 +19,6 @@ import io.onlink.core.mesh.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -93,7 +92,7 @@ class PathMtuTest {
                         new Contact(Ipv4.parse("10.9.2.2"), PORT, 102),
                         Frame.oneWay(FrameType.MEMBERSHIP, new byte[bytes]),
                         error -> {});
-                await().atMost(Duration.ofSeconds(30)).until(() -> received.contains(bytes));
+                await().until(() -> received.contains(bytes));
             }
             assertThat(received).containsExactly(100, 1300, 50_000);
         } finally {

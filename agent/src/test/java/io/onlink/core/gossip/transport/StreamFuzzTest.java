@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.onlink.Patience;
 import io.onlink.base.crypto.Session;
 import io.onlink.base.crypto.SessionCallback;
 import io.onlink.core.gossip.Node;
@@ -57,7 +58,7 @@ class StreamFuzzTest {
                         opened.completeExceptionally(new TimeoutException(reason));
                     }
                 }));
-        session = opened.get(5, TimeUnit.SECONDS);
+        session = opened.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
     @AfterAll

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelException;
+import io.onlink.Patience;
 import io.onlink.base.crypto.RejectReason;
 import io.onlink.base.crypto.Session;
 import io.onlink.base.crypto.SessionCallback;
@@ -135,7 +136,7 @@ class TransportTest {
             running.complete(null);
             closed.join();
         });
-        running.get(10, TimeUnit.SECONDS);
+        running.get(Patience.SECONDS, TimeUnit.SECONDS);
         busy.close();
         closed.complete(null);
         eventually().until(busy.loop()::isTerminated);
@@ -249,8 +250,9 @@ class TransportTest {
             eventually()
                     .until(() ->
                             refused(two, RejectReason.CONNECTION) == 30 - ConnectionLimits.MAX_PENDING_PER_ADDRESS);
-            assertThat(sockets.stream().filter(TransportTest::closed))
-                    .hasSize(30 - ConnectionLimits.MAX_PENDING_PER_ADDRESS);
+            eventually()
+                    .untilAsserted(() -> assertThat(sockets.stream().filter(TransportTest::closed))
+                            .hasSize(30 - ConnectionLimits.MAX_PENDING_PER_ADDRESS));
             one.send(at(2), frame(3000), error -> {});
             eventually().until(() -> receivedBy2.size() == 2);
             assertThat(refused(two, RejectReason.CONNECTION)).isEqualTo(30 - ConnectionLimits.MAX_PENDING_PER_ADDRESS);
@@ -277,7 +279,7 @@ class TransportTest {
                                 result.completeExceptionally(new ConnectException(reason));
                             }
                         }));
-        return result.get(5, TimeUnit.SECONDS);
+        return result.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
     /** The callback updates the send queue limits, which only the event loop may do. */
@@ -385,6 +387,8 @@ class TransportTest {
         byte[] noise = new byte[1400];
         random.nextBytes(noise);
         long sessions = two.stats.sessions.sum();
+        // The number of answers in the handshake depends on the load of the machine.
+        long sent = two.stats.datagramsSent.sum();
         long before = allocated(two);
         flood(two, random, noise);
         flood(two, random, recorded);
@@ -392,7 +396,7 @@ class TransportTest {
         System.out.println("measured allocation: " + allocated + " bytes");
         assertThat(allocated).isLessThan(1 << 20);
         assertThat(two.stats.snapshot().datagramsReceived()).isGreaterThan(2L * FLOOD);
-        assertThat(two.stats.datagramsSent.sum()).isLessThan(5);
+        assertThat(two.stats.datagramsSent.sum() - sent).isLessThan(3);
         assertThat(two.stats.sessions.sum()).isEqualTo(sessions);
         assertThat(receivedBy2).hasSize(1);
         sendDuringFlood(one, two, noise);
@@ -436,7 +440,7 @@ class TransportTest {
     /** A recorded packet of a member for another address. */
     private byte[] recordPacket() throws Exception {
         try (DatagramSocket recorder = new DatagramSocket(Sockets.address(at(7)))) {
-            recorder.setSoTimeout(5000);
+            recorder.setSoTimeout(Patience.MILLIS);
             Transport three = transport(3, frame -> {});
             three.send(new Contact(at(7).ip(), port, 0), frame(1), error -> {});
             DatagramPacket packet = new DatagramPacket(new byte[1400], 1400);

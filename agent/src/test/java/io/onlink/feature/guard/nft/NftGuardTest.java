@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.Patience;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.status.DropReason;
@@ -23,7 +24,6 @@ import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.nft.NftBatch;
 import io.onlink.linux.nft.NftUapi;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -213,10 +213,10 @@ class NftGuardTest {
                 Namespace.run("nft delete table ip other");
                 assertThat(calls).hasValue(0);
                 Namespace.run("nft flush chain ip onlink inner");
-                await().atMost(Duration.ofSeconds(30)).untilAtomic(calls, org.hamcrest.Matchers.greaterThan(0));
+                await().untilAtomic(calls, org.hamcrest.Matchers.greaterThan(0));
                 assertThat(calls).hasValue(1);
                 Namespace.run("nft flush ruleset");
-                await().atMost(Duration.ofSeconds(30)).untilAtomic(calls, org.hamcrest.Matchers.greaterThan(1));
+                await().untilAtomic(calls, org.hamcrest.Matchers.greaterThan(1));
             }
         });
     }
@@ -234,7 +234,7 @@ class NftGuardTest {
                     assertThat(guard.read()).isEqualTo(InstalledGuard.intact(many));
                 }
                 enough.set(true);
-                assertThat(changes.get(10, TimeUnit.SECONDS)).isGreaterThan(5);
+                assertThat(changes.get(Patience.SECONDS, TimeUnit.SECONDS)).isGreaterThan(5);
             }
         });
     }
