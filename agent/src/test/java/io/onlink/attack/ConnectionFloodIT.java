@@ -46,7 +46,8 @@ class ConnectionFloodIT {
         System.out.printf(
                 "measured flood: %d connections, a member joined meanwhile in %d ms%n",
                 flood.get(), joined / 1_000_000);
-        assertThat(mesh.metric(1, "onlink_members{state=\"alive\"}")).isEqualTo(2);
+        await().untilAsserted(() ->
+                assertThat(mesh.metric(1, "onlink_members{state=\"alive\"}")).isEqualTo(2));
     }
 
     /** Opens connections to host 1 and keeps the latest 200 open. Returns their number. */

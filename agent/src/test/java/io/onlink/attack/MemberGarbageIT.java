@@ -1,6 +1,7 @@
 package io.onlink.attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.onlink.core.gossip.transport.GarbageSender;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ class MemberGarbageIT {
             mesh.watch();
             mesh.net.start(AttackedMesh.ATTACKER, GarbageSender.command(mesh.net.key(), texts));
             mesh.net.awaitLog(AttackedMesh.ATTACKER, "finished");
-            assertThat(mesh.refused("content")).isGreaterThan(1000);
+            await().untilAsserted(() -> assertThat(mesh.refused("content")).isGreaterThan(1000));
             System.out.println("measured content refused: " + mesh.refused("content"));
             mesh.assertRoutesUnchanged();
         }

@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -96,7 +95,7 @@ class ReplayIT {
     void replayDoesNotBringBackADepartedMember() throws Exception {
         List<PacketCapture.Packet> recorded = mesh.capture.between(2, 1);
         mesh.net.onlink(2, "leave");
-        assertThat(mesh.agents[2].waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(mesh.agents[2], 0);
         mesh.net.awaitRoutes(1, "");
         assertThat(replay(recorded)).as("replies").isZero();
         assertThat(replay(mesh.capture.between(2, 1)))

@@ -1,6 +1,7 @@
 package io.onlink.attack;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -23,18 +24,21 @@ class ShortDatagramIT {
         try (AttackedMesh mesh = new AttackedMesh(work)) {
             mesh.watch();
             long refused = mesh.refused("size");
-            int replies = mesh.attack(() -> {
-                try (AttackerSocket attacker = new AttackerSocket()) {
-                    for (int i = 0; i < DATAGRAMS; i++) {
-                        int length = i % 2 == 0 ? 0x7fffffff : 100 << 20;
-                        attacker.send(ByteBuffer.allocate(4).putInt(length).array());
-                        attacker.receive();
+            // The kernel drops datagrams while the agent gets no processor, so one round may be too few.
+            await().until(() -> {
+                int replies = mesh.attack(() -> {
+                    try (AttackerSocket attacker = new AttackerSocket()) {
+                        for (int i = 0; i < DATAGRAMS; i++) {
+                            int length = i % 2 == 0 ? 0x7fffffff : 100 << 20;
+                            attacker.send(ByteBuffer.allocate(4).putInt(length).array());
+                            attacker.receive();
+                        }
+                        return attacker.replies();
                     }
-                    return attacker.replies();
-                }
+                });
+                assertThat(replies).isZero();
+                return mesh.refused("size") - refused > DATAGRAMS / 2;
             });
-            assertThat(replies).isZero();
-            assertThat(mesh.refused("size") - refused).isGreaterThan(DATAGRAMS / 2);
             mesh.assertUnchanged();
         }
     }

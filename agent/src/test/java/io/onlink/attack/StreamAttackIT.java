@@ -100,7 +100,7 @@ class StreamAttackIT {
             }
             return null;
         });
-        assertThat(mesh.refused("connection")).isGreaterThanOrEqualTo(2);
+        await().untilAsserted(() -> assertThat(mesh.refused("connection")).isGreaterThanOrEqualTo(2));
     }
 
     private void closesConnectionsWithInvalidPackets() throws Exception {
@@ -125,6 +125,7 @@ class StreamAttackIT {
             }
             return null;
         });
-        assertThat(mesh.refused("size", "replay") - before).isGreaterThanOrEqualTo(frames.size());
+        await().untilAsserted(() ->
+                assertThat(mesh.refused("size", "replay") - before).isGreaterThanOrEqualTo(frames.size()));
     }
 }

@@ -154,8 +154,7 @@ class AddressIT extends OnHosts {
         Process agent = net.start(1, net.agentCommand(1, flags(1, "--seed", "172.31.7.2")));
         awaitJoined();
         agent.destroy();
-        assertThat(agent.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(agent.exitValue()).isEqualTo(143);
+        Netns.awaitEnd(agent, 143);
         assertThat(net.dir(1).resolve("view")).exists();
     }
 

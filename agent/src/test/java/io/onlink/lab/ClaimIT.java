@@ -7,7 +7,6 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.NodeStateFile;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Two hosts claim the same subnet; authorities and grants decide who may. */
@@ -114,7 +113,7 @@ class ClaimIT extends OnHosts {
         net.agent(2, authority, grant(2));
         net.awaitRoutes(1, net.routesTo(2));
         net.awaitRoutes(2, net.routesTo(1));
-        assertThat(net.metrics(1)).contains("onlink_claims_rejected{reason=\"grant_exceeded\"} 1.0\n");
+        net.awaitMetrics(1, "onlink_claims_rejected{reason=\"grant_exceeded\"} 1.0\n");
         assertThat(net.log(1).lines().filter(line -> line.contains("claim of h3 refused")))
                 .as("each refusal is logged once")
                 .hasSize(1);
@@ -125,12 +124,10 @@ class ClaimIT extends OnHosts {
         Netns.onlink("authority", "init", work.resolve("ca").toString());
         String authority = "--authority=" + work.resolve("ca/authority.pub");
         Process agent = net.agent(1, authority, grant(2));
-        assertThat(agent.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(agent.exitValue()).isEqualTo(78);
+        Netns.awaitEnd(agent, 78);
         assertThat(net.log(1)).contains("h2.grant: the grant is for node h2; create a grant for this node");
         agent = net.agent(1, authority);
-        assertThat(agent.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(agent.exitValue()).isEqualTo(78);
+        Netns.awaitEnd(agent, 78);
     }
 
     @Test

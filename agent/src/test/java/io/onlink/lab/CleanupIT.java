@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** {@code onlink leave} and {@code onlink cleanup} remove what Onlink added, and nothing else. */
@@ -143,8 +142,7 @@ class CleanupIT extends OnHosts {
                 .startsWith("69: onlink: left the mesh, but could not remove everything from this host: ip address del"
                         + " 10.42.1.0/32 dev tunl0: EBUSY, the foreign route 10.99.0.0/24")
                 .endsWith("; delete that route first. Fix that, then run 'onlink cleanup'\n");
-        assertThat(agent.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(agent.exitValue()).isZero();
+        Netns.awaitEnd(agent, 0);
         assertThat(net.ip(1, "route show proto static")).contains("10.99.0.0/24");
     }
 
@@ -153,16 +151,16 @@ class CleanupIT extends OnHosts {
         Process agent = net.agent(1);
         net.awaitLog(1, "advertises [10.42.1.0/24]");
         net.onlink(1, "leave");
-        assertThat(agent.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(agent, 0);
         assertThat(addresses("tunl0")).isEmpty();
 
         net.ip(1, "addr add 10.42.1.0/32 dev tunl0");
         Process again = net.start(
                 1, net.agentCommand(1, "--node-ip", "172.31.7.1", "--subnet", "10.42.1.0/24", "--bridge", "mybr0"));
         net.awaitLog(1, "ip link set mybr0 up");
-        net.awaitLog(1, "advertises [10.42.1.0/24]");
+        net.awaitLog(1, "advertises [10.42.1.0/24]", 2);
         net.onlink(1, "leave");
-        assertThat(again.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(again, 0);
         assertThat(addresses("tunl0")).isEqualTo("10.42.1.0/32\n");
     }
 }

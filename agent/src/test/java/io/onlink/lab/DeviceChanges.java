@@ -3,13 +3,13 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.Patience;
 import io.onlink.feature.guard.rules.GuardChange;
 import io.onlink.feature.guard.rules.GuardDiff;
 import io.onlink.feature.guard.rules.GuardTable;
 import io.onlink.feature.guard.rules.InstalledGuard;
 import io.onlink.feature.guard.tc.TcGuard;
 import java.io.BufferedReader;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /** Cases of {@link GuardOnIpip}: devices that change name, role or master while the tc guard is installed. */
@@ -50,7 +50,7 @@ final class DeviceChanges {
             hosts.on("a", "ip link add new2 type bridge");
             Process monitor = hosts.start("a", "tc monitor");
             try (BufferedReader told = monitor.inputReader()) {
-                await().atMost(10, TimeUnit.SECONDS).until(() -> {
+                await().atMost(Patience.LIMIT).until(() -> {
                     hosts.on("a", "tc qdisc replace dev new1 root pfifo");
                     return told.ready();
                 });

@@ -65,9 +65,8 @@ class ForeignIT {
         net.awaitLog(1, "WARN  claim of liar refused: 172.16.0.0/12 contains the node IP 172.31.7.1, and 1 more");
         net.awaitLog(1, "WARN  claim of h1 refused: the host at 172.31.7.4 has this host's name");
         net.awaitLog(1, "WARN  claim of thief refused: node IP 172.31.7.1 belongs to h1 (node_ip)");
-        assertThat(net.onlink(1, "status"))
-                .contains("refused   h1: the host at 172.31.7.4 has this host's name")
-                .contains("refused   liar: 0.0.0.0/0" + overlay);
+        net.awaitStatus(
+                1, "refused   h1: the host at 172.31.7.4 has this host's name", "refused   liar: 0.0.0.0/0" + overlay);
         awaitMetric(1, "onlink_claims_rejected{reason=\"outside_overlay\"} 2.0");
         awaitMetric(1, "onlink_claims_rejected{reason=\"own_subnet\"} 1.0");
         awaitMetric(1, "onlink_claims_rejected{reason=\"contested\"} 1.0");
@@ -94,9 +93,7 @@ class ForeignIT {
         awaitMetric(1, "onlink_route_conflicts{reason=\"foreign_proto\"} 1.0");
         awaitMetric(1, "onlink_routes_installed 1.0");
         awaitMetric(1, "onlink_routes_desired 2.0");
-        assertThat(net.onlink(1, "status"))
-                .contains("routes    1 of 2")
-                .contains("trouble   ip route add 10.42.2.0/24");
+        net.awaitStatus(1, "routes    1 of 2", "trouble   ip route add 10.42.2.0/24");
         assertThat(net.ip(1, "route show 10.42.2.0/24")).contains("dev eth0 proto static");
 
         // Retries are rare by now, but the deletion of the route triggers a pass.
@@ -165,7 +162,7 @@ class ForeignIT {
         net.ip(1, "route del 10.42.2.0/24");
         net.awaitRoutes(1, net.routesTo(2));
         net.onlink(1, "leave");
-        assertThat(first.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(first, 0);
         assertThat(net.routes(1)).isEmpty();
         String after = net.ip(1, "route show proto static");
         assertThat(after.lines()).hasSize(100_000);

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The packet guard of real agents, with nftables. */
@@ -28,7 +27,7 @@ class GuardIT extends OnHosts {
         net.agent(1, "--resync", "1h");
         net.agent(2);
         net.awaitRoutes(1, net.routesTo(2));
-        assertThat(net.log(1)).contains("the packet guard uses nftables");
+        net.awaitLog(1, "the packet guard uses nftables");
         assertThat(nft("list", "map", "ip", "onlink", "senders"))
                 .contains("elements = { 172.31.7.2 : jump from-172.31.7.2 }");
         String guard = table();
@@ -42,14 +41,15 @@ class GuardIT extends OnHosts {
                     .untilAsserted(() -> assertThat(table()).isEqualTo(guard));
             System.out.printf("measured guard back after %s: %d ms%n", harm, (System.nanoTime() - harmed) / 1_000_000);
         }
+        net.awaitMetrics(1, "onlink_guard_repairs_total 3.0");
         assertThat(net.metrics(1))
                 .contains("onlink_guard_active{backend=\"nftables\"} 1.0")
                 .contains("onlink_guard_active{backend=\"tc\"} 0.0")
-                .contains("onlink_guard_repairs_total 3.0")
                 .contains("onlink_guard_dropped_packets_total{reason=\"stranger\"} 0.0")
                 .contains("onlink_peer_receive_packets_total{peer=\"h2\"} 0.0")
                 .contains("onlink_peer_series_limited 0.0");
-        assertThat(net.onlink(1, "status")).contains("filter    nftables\n");
+        net.awaitStatus(1, "filter    nftables\n");
+        net.awaitLog(1, "the packet guard; restored it", 3);
         assertThat(net.logged(1, "the packet guard; restored it")).isEqualTo(3);
     }
 
@@ -116,14 +116,13 @@ class GuardIT extends OnHosts {
         Process other = net.agent(2);
         net.awaitRoutes(1, net.routesTo(2));
         net.onlink(2, "leave");
-        assertThat(other.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(other, 0);
         await().atMost(Netns.SOON).untilAsserted(() -> assertThat(table()).doesNotContain("172.31.7.2"));
         agent.destroyForcibly().waitFor();
         net.agent(1, "--guard", "off");
         net.awaitLog(1, "the packet guard is off");
         await().atMost(Netns.SOON)
                 .untilAsserted(() -> assertThat(nft("list", "ruleset")).isEmpty());
-        net.awaitLog(1, "advertises [10.42.1.0/24]");
-        assertThat(net.onlink(1, "status")).contains("filter    off\n");
+        net.awaitStatus(1, "filter    off\n");
     }
 }

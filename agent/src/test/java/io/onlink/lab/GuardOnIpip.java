@@ -3,6 +3,7 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.Patience;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.DropReason;
@@ -119,7 +120,7 @@ final class GuardOnIpip {
             hosts.forget();
             tag(tags);
             Wire.send(hosts.of("x"), "10.99.0.1", List.of(TAGGED));
-            await().atMost(10, TimeUnit.SECONDS).until(() -> hosts.received().contains("tagged"));
+            await().atMost(Patience.LIMIT).until(() -> hosts.received().contains("tagged"));
             return "let in";
         });
         untag();
@@ -190,7 +191,7 @@ final class GuardOnIpip {
     private String unguarded() throws Exception {
         hosts.forget();
         Matrix.send(hosts, Matrix.cases());
-        await().atMost(10, TimeUnit.SECONDS).until(() -> hosts.received().containsAll(Matrix.letIn(false)));
+        await().atMost(Patience.LIMIT).until(() -> hosts.received().containsAll(Matrix.letIn(false)));
         fence();
         assertThat(new TreeSet<>(hosts.received())).isEqualTo(Matrix.letIn(false));
         return "let in " + (hosts.received().size() - 4) + " of 16";
@@ -200,7 +201,7 @@ final class GuardOnIpip {
         hosts.forget();
         Map<DropReason, Long> start = guard.counts(false).dropped();
         Matrix.send(hosts, Matrix.cases());
-        await().atMost(10, TimeUnit.SECONDS).until(() -> hosts.received().containsAll(Matrix.letIn(true)));
+        await().atMost(Patience.LIMIT).until(() -> hosts.received().containsAll(Matrix.letIn(true)));
         fence();
         assertThat(new TreeSet<>(hosts.received())).isEqualTo(Matrix.letIn(true));
         Map<DropReason, Long> counted = new EnumMap<>(DropReason.class);
@@ -218,7 +219,7 @@ final class GuardOnIpip {
         for (String to : List.of("10.42.1.1", "10.42.1.2")) {
             byte[] packet = Packets.in("10.99.0.2", "10.99.0.1", Packets.udp("10.42.2.9", to, "fence " + to));
             Wire.send(hosts.of("b"), "10.99.0.1", List.of(packet));
-            await().atMost(10, TimeUnit.SECONDS).until(() -> hosts.received().contains("fence " + to));
+            await().atMost(Patience.LIMIT).until(() -> hosts.received().contains("fence " + to));
         }
         Set<String> texts = new TreeSet<>(hosts.received());
         texts.removeIf(name -> name.startsWith("fence"));
@@ -319,8 +320,7 @@ final class GuardOnIpip {
         hosts.forget();
         long start = guard.counts(false).dropped().get(reason);
         Wire.send(hosts.of(from), "10.99.0.1", packets);
-        await().atMost(10, TimeUnit.SECONDS)
-                .until(() -> guard.counts(false).dropped().get(reason) > start);
+        await().atMost(Patience.LIMIT).until(() -> guard.counts(false).dropped().get(reason) > start);
         fence();
         assertThat(hosts.received()).isEmpty();
         return reason.label();

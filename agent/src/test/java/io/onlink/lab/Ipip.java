@@ -1,5 +1,6 @@
 package io.onlink.lab;
 
+import io.onlink.Patience;
 import java.util.Collections;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -44,7 +45,7 @@ public final class Ipip implements AutoCloseable {
     public void close() {
         clock.shutdownNow();
         try {
-            boolean ended = clock.awaitTermination(10, TimeUnit.SECONDS);
+            boolean ended = clock.awaitTermination(Patience.SECONDS, TimeUnit.SECONDS);
             if (!ended) {
                 throw new IllegalStateException("a stream does not end");
             }

@@ -24,16 +24,18 @@ class IsolationIT {
             for (int host = 1; host <= 4; host++) {
                 net.agent(host, "--hold", "1s");
             }
-            net.awaitRoutes(1, net.routesTo(2, 3, 4));
-            net.awaitRoutes(4, net.routesTo(1, 2, 3));
+            net.awaitMesh(1, 2, 3, 4);
+            // With so short a hold, an agent that starts slowly can lose its routes for a moment.
+            int before = net.log(1).length();
             net.cable(1, false);
             net.awaitRoutes(2, net.routesTo(3, 4));
             await().atMost(Netns.SOON)
                     .untilAsserted(() -> assertThat(net.onlink(1, "status"))
                             .contains("isolated  no other node is heard; keeping the routes of 3 peers"));
             assertThat(net.routes(1)).isEqualTo(net.routesTo(2, 3, 4));
-            assertThat(net.metrics(1)).contains("onlink_members_guarded 3.0\n");
-            assertThat(net.log(1)).contains("this host may be isolated").doesNotContain("removing its routes");
+            net.awaitMetrics(1, "onlink_members_guarded 3.0\n");
+            net.awaitLog(1, "this host may be isolated");
+            assertThat(net.log(1).substring(before)).doesNotContain("removing its routes");
 
             net.cable(1, true);
             net.awaitMesh(1, 2, 3, 4);
@@ -63,7 +65,7 @@ class IsolationIT {
 
             net.cable(2, false);
             net.awaitRoutes(1, net.routesTo());
-            assertThat(net.log(1)).contains("removing its routes");
+            net.awaitLog(1, "removing its routes");
         }
     }
 }

@@ -132,6 +132,7 @@ class JoinIT extends OnHosts {
 
         agent(1);
         net.awaitRoutes(1, OVERLAY);
+        net.awaitStatus(1, "subnet");
         assertThat(net.onlink(1, "leave")).contains("no subnet yet");
         assertThat(net.routes(1)).isEmpty();
     }

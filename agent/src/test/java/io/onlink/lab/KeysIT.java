@@ -17,7 +17,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Key files of real agents: reloading, secrecy and file permissions. */
@@ -30,17 +29,12 @@ class KeysIT extends OnHosts {
         Netns.replaceKeys(net.key(), keys, mode);
     }
 
-    private void awaitStatus(int host, String expected) {
-        await().atMost(Netns.SOON)
-                .untilAsserted(() -> assertThat(net.onlink(host, "status")).contains(expected));
-    }
-
     @Test
     void changedKeyFileIsReloaded() throws Exception {
         Process[] agents = net.mesh(1, 2);
         String old = Files.readString(net.key());
         String fresh = Netns.run(Netns.LAUNCHER, "keygen");
-        awaitStatus(1, "gossip    encrypted with key ");
+        net.awaitStatus(1, "gossip    encrypted with key ");
         String before = net.onlink(1, "status")
                 .lines()
                 .filter(line -> line.startsWith("gossip "))
@@ -58,9 +52,10 @@ class KeysIT extends OnHosts {
                 .untilAsserted(() ->
                         assertThat(net.onlink(1, "status")).doesNotContain(before.substring(0, before.indexOf(" ("))));
         write("# nothing\n", "rw-------");
-        awaitStatus(1, "the key file cannot be used now");
-        awaitStatus(2, "the key file cannot be used now");
-        assertThat(net.log(1)).contains("holds 0 keys, not 1 to 8").contains("still using the keys");
+        net.awaitStatus(1, "the key file cannot be used now");
+        net.awaitStatus(2, "the key file cannot be used now");
+        net.awaitLog(1, "holds 0 keys, not 1 to 8");
+        net.awaitLog(1, "still using the keys");
         write(fresh, "rw-------");
         await().atMost(Netns.SOON)
                 .untilAsserted(() -> assertThat(net.onlink(2, "status")).doesNotContain("cannot be used"));
@@ -74,7 +69,7 @@ class KeysIT extends OnHosts {
         Process agent = net.agent(1);
         net.awaitLog(1, "gossip is encrypted with key");
         Netns.run("kill", "-HUP", Long.toString(agent.pid()));
-        awaitStatus(1, "gossip    encrypted with key ");
+        net.awaitStatus(1, "gossip    encrypted with key ");
         assertThat(agent.isAlive()).isTrue();
     }
 
@@ -124,13 +119,11 @@ class KeysIT extends OnHosts {
         String key = Files.readString(net.key());
         write(key, "rw-r--r--");
         Process loose = net.agent(1);
-        assertThat(loose.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(loose.exitValue()).isEqualTo(78);
+        Netns.awaitEnd(loose, 78);
         assertThat(net.log(1)).contains("has mode 644").contains("run: chmod 600 " + net.key());
         Files.delete(net.key());
         Process none = net.agent(2);
-        assertThat(none.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(none.exitValue()).isEqualTo(78);
+        Netns.awaitEnd(none, 78);
         assertThat(net.log(2)).contains("does not exist; create it with").contains("or use --insecure");
         assertThat(net.log(1) + net.log(2)).doesNotContain(key.strip());
     }

@@ -3,7 +3,6 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.core.state.PeerCacheFile;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Real agents, each in a network namespace; the kernel's routing tables are checked. */
@@ -16,7 +15,7 @@ class MeshIT extends OnHosts {
     void meshRepairsRoutesAndFollowsALeave() throws Exception {
         Process[] agents = net.mesh(1, 2, 3);
         assertThat(net.ip(1, "-br -4 addr show dev tunl0")).contains("10.42.1.0/32");
-        assertThat(net.onlink(1, "status")).contains("routes    2 of 2").contains("peer      h2  172.31.7.2");
+        net.awaitStatus(1, "routes    2 of 2", "peer      h2  172.31.7.2");
 
         net.ip(1, "route del 10.42.2.0/24");
         net.awaitRoutes(1, net.routesTo(2, 3));
@@ -26,8 +25,7 @@ class MeshIT extends OnHosts {
         net.awaitRoutes(1, net.routesTo(2, 3));
 
         net.onlink(3, "leave");
-        assertThat(agents[2].waitFor(20, TimeUnit.SECONDS)).isTrue();
-        assertThat(agents[2].exitValue()).isZero();
+        Netns.awaitEnd(agents[2], 0);
         assertThat(net.routes(3)).isEmpty();
         assertThat(PeerCacheFile.read(net.dir(3)))
                 .as("peers that the next run would route to")
@@ -46,13 +44,13 @@ class MeshIT extends OnHosts {
         net.awaitMesh(1, 2, 3);
 
         leaves.destroy();
-        assertThat(leaves.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(leaves, 143);
         net.awaitRoutes(1, net.routesTo(3));
         net.awaitRoutes(3, net.routesTo(1));
         assertThat(net.routes(2)).isEqualTo(net.routesTo(1, 3));
 
         stays.destroy();
-        assertThat(stays.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(stays, 143);
         net.awaitLog(3, "h1: its agent is silent, and its host answers, but not through the tunnel");
         assertThat(net.routes(1)).isEqualTo(net.routesTo(3));
         assertThat(net.routes(3)).isEqualTo(net.routesTo(1));

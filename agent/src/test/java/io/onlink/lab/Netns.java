@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.Commands;
+import io.onlink.Patience;
 import io.onlink.base.crypto.MeshKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,16 +25,22 @@ import java.util.stream.IntStream;
 /**
  * Hosts on one bridge, with real agents. Each host is a network namespace with eth0 172.31.7.N/24 and a veth named tunl0, which
  * accepts the same routes as an ipip tunnel. Closing fails if an agent has logged an unexpected stack trace.
+ *
+ * <p>The work directory is in memory until the hosts are closed. An agent does not wait for a slow disk, so a busy disk
+ * would cost the tests state files and log lines. {@code FaultsIT} has the tests of full and hung disks.
+ *
+ * <p>An agent changes the kernel first, and its log, status and metrics later. So a test that has seen a change in one
+ * of these places must wait for the change in the others.
  */
 public final class Netns implements AutoCloseable {
-    public static final Duration SOON = Duration.ofSeconds(60);
+    public static final Duration SOON = Patience.LIMIT;
 
     public static final String LAUNCHER = Path.of(System.getProperty("onlink.home", "target/onlink"))
             .resolve("bin/onlink")
             .toAbsolutePath()
             .toString();
 
-    private static final Duration COMMAND_LIMIT = Duration.ofSeconds(30);
+    private static final Duration COMMAND_LIMIT = SOON.multipliedBy(2);
 
     private final String tag;
     private final Path work;
@@ -51,6 +58,7 @@ public final class Netns implements AutoCloseable {
         this.tag = tag;
         this.hosts = hosts;
         this.work = work;
+        run("mount", "-t", "tmpfs", "-o", "mode=700", "tmpfs", work.toString());
         try {
             Files.writeString(
                     Files.createFile(
@@ -216,12 +224,15 @@ public final class Netns implements AutoCloseable {
         return whole.toArray(String[]::new);
     }
 
-    /** Runs a command on a host; returns {@code STATUS: OUTPUT}, without the dates and levels of log lines. */
+    /**
+     * Runs a command on a host; returns {@code STATUS: OUTPUT}, without the dates and levels of log lines, and without
+     * warnings about a slow machine.
+     */
     public String ended(int host, String... command) throws IOException {
         Files.createDirectories(dir(host));
         String ended = ended(on(host, command));
         assertThat(unexpectedTraces(host, ended)).as("unexpected stack traces").isEmpty();
-        return ended.replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+ (ERROR|WARN|INFO) +", "");
+        return SlowMachine.withoutOwnDelays(ended).replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+ (ERROR|WARN|INFO) +", "");
     }
 
     /** Waits until a host has exactly these routes of Onlink; a failure contains the agent's log. */
@@ -255,6 +266,30 @@ public final class Netns implements AutoCloseable {
         await().atMost(SOON).untilAsserted(() -> assertThat(log(host)).contains(text));
     }
 
+    /** Waits until the log of a host's agent contains the text at least that often. */
+    void awaitLog(int host, String text, int times) {
+        await().untilAsserted(
+                        () -> assertThat(logged(host, text)).as(() -> log(host)).isGreaterThanOrEqualTo(times));
+    }
+
+    /** Waits until a host's agent answers, and its status contains all these texts. */
+    void awaitStatus(int host, String... texts) {
+        await().untilAsserted(() -> assertThat(onlink(host, "status")).contains(texts));
+    }
+
+    /** Waits until the metrics of a host's agent contain all these texts. */
+    void awaitMetrics(int host, String... texts) {
+        await().untilAsserted(() -> assertThat(metrics(host)).contains(texts));
+    }
+
+    /** Waits for the end of an agent, and checks its exit status. */
+    public static void awaitEnd(Process agent, int status) throws InterruptedException {
+        assertThat(agent.waitFor(Patience.SECONDS, TimeUnit.SECONDS))
+                .as("the agent has ended")
+                .isTrue();
+        assertThat(agent.exitValue()).as("exit status").isEqualTo(status);
+    }
+
     /** Counts how often the log of a host's agent contains the text. */
     int logged(int host, String text) {
         return log(host).split(Pattern.quote(text), -1).length - 1;
@@ -275,7 +310,7 @@ public final class Netns implements AutoCloseable {
     public String onlink(int host, String command) {
         if (command.equals("status") || command.equals("paths")) {
             String socket = dir(host).resolve("onlink.sock").toString();
-            return run("curl", "-sSf", "-m", "20", "--unix-socket", socket, "http://agent/v1/" + command);
+            return run("curl", "-sSf", "-m", "60", "--unix-socket", socket, "http://agent/v1/" + command);
         }
         return run(
                 "ip",
@@ -328,14 +363,14 @@ public final class Netns implements AutoCloseable {
         }
     }
 
-    /** Runs a command for at most 30 s and returns its standard output; fails if the command fails. */
+    /** Runs a command for at most two minutes and returns its standard output; fails if the command fails. */
     public static String run(String... command) {
         Commands.Result result = Commands.run(Commands.builder(command), "", COMMAND_LIMIT);
         assertThat(result.status()).as("%s: %s", List.of(command), result).isZero();
         return result.output();
     }
 
-    /** Runs a command for at most 30 s and returns {@code STATUS: OUTPUT}, with its errors. */
+    /** Runs a command for at most two minutes and returns {@code STATUS: OUTPUT}, with its errors. */
     static String ended(String... command) {
         Commands.Result result = Commands.run(Commands.builder(command).redirectErrorStream(true), "", COMMAND_LIMIT);
         return result.status() + ": " + result.output();
@@ -353,7 +388,8 @@ public final class Netns implements AutoCloseable {
     /** Kills all started processes and waits until they have ended; fails if one has logged an unexpected stack trace. */
     void stopAgents() {
         agents.forEach(Process::destroyForcibly);
-        agents.forEach(agent -> agent.onExit().orTimeout(10, TimeUnit.SECONDS).join());
+        agents.forEach(agent ->
+                agent.onExit().orTimeout(Patience.SECONDS, TimeUnit.SECONDS).join());
         List<String> traces = new ArrayList<>();
         for (int host = 1; host <= hosts; host++) {
             if (Files.exists(dir(host).resolve("log"))) {
@@ -379,6 +415,10 @@ public final class Netns implements AutoCloseable {
         for (int i = 1; i <= hosts; i++) {
             namespaces.add("netns del " + ns(i));
         }
-        batch(namespaces);
+        try {
+            batch(namespaces);
+        } finally {
+            run("umount", "--lazy", work.toString());
+        }
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -32,12 +31,11 @@ class OtherJavaIT {
     @ParameterizedTest(name = "Java of {0}")
     @MethodSource("homes")
     void agentsRunWithoutJvmWarnings(String home) throws Exception {
-        Netns.run("tar", "-C", work.toString(), "-xzf", System.getProperty("onlink.archive"));
-        assertThat(work.resolve("onlink/jre")).doesNotExist();
-        String launcher = work.resolve("onlink/bin/onlink").toString();
         try (Netns net = new Netns(2, work)) {
+            Netns.run("tar", "-C", work.toString(), "-xzf", System.getProperty("onlink.archive"));
+            assertThat(work.resolve("onlink/jre")).doesNotExist();
+            String launcher = work.resolve("onlink/bin/onlink").toString();
             net.joinTunnels();
-            // The peer starts first: a warning about a peer that is slow to answer probes would be correct.
             net.agent(2);
             await().atMost(Netns.SOON).until(() -> net.log(2).contains(" advertises "));
             net.environment("JAVA_HOME", home);
@@ -52,10 +50,12 @@ class OtherJavaIT {
             String version = Netns.run("sed", "-n", "s/^JAVA_VERSION=\"\\(.*\\)\"/\\1/p", home + "/release")
                     .strip();
             assertThat(net.metrics(1)).contains("onlink_build_info{java=\"" + version);
+            await().until(() -> net.onlink(1, "paths").endsWith(": ok\n"));
             net.onlink(1, "leave");
-            assertThat(agent.waitFor(20, TimeUnit.SECONDS)).isTrue();
-            assertThat(agent.exitValue()).isZero();
-            assertThat(net.log(1).lines().skip(1).filter(line -> !line.contains("tunl0 is of kind veth")))
+            Netns.awaitEnd(agent, 0);
+            // A warning of the JVM has no date and level, or not in this form.
+            String log = SlowMachine.withoutAnyDelays(net.log(1));
+            assertThat(log.lines().skip(1).filter(line -> !line.contains("tunl0 is of kind veth")))
                     .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.* INFO  .*"));
         }
     }

@@ -50,15 +50,16 @@ class PathsIT extends OnHosts {
         awaitVerdict(1, 2, "one way only: its packets arrive here, but ours do not reach it", WITHIN);
         awaitVerdict(2, 1, "one way only: our packets reach it, but its packets do not arrive here", WITHIN);
         awaitVerdict(3, 2, "black hole above 1280 bytes", WITHIN);
-        assertThat(net.onlink(3, "status")).contains("black hole above 1280 bytes");
+        net.awaitStatus(3, "black hole above 1280 bytes");
         awaitVerdict(1, 3, "ok", WITHIN);
         net.awaitRoutes(3, narrow());
 
         net.ip(3, "route change 10.42.2.0/24 via 172.31.7.2 dev tunl0 onlink proto 114");
         net.awaitRoutes(3, narrow());
-        assertThat(net.metrics(3))
-                .contains("onlink_peer_verdict{peer=\"h2\",verdict=\"black_hole\"} 1")
-                .contains("onlink_peer_path_mtu_bytes{peer=\"h2\"} 1280");
+        net.awaitMetrics(
+                3,
+                "onlink_peer_verdict{peer=\"h2\",verdict=\"black_hole\"} 1",
+                "onlink_peer_path_mtu_bytes{peer=\"h2\"} 1280");
 
         nft("delete table ip fault");
         awaitVerdict(1, 2, "ok", WITHIN);
@@ -85,8 +86,8 @@ class PathsIT extends OnHosts {
                 "guard drops: its packets come from 172\\.31\\.7\\.99, not from its node IP 172\\.31\\.7\\.1",
                 WITHIN);
         awaitVerdict(1, 2, "guard drops: the peer's packet guard drops our packets; run 'onlink paths' there", WITHIN);
-        assertThat(net.onlink(2, "status")).contains("guard drops: its packets come from 172.31.7.99");
-        assertThat(net.metrics(2)).contains("onlink_peer_verdict{peer=\"h1\",verdict=\"guard_drops\"} 1");
+        net.awaitStatus(2, "guard drops: its packets come from 172.31.7.99");
+        net.awaitMetrics(2, "onlink_peer_verdict{peer=\"h1\",verdict=\"guard_drops\"} 1");
 
         nft("delete table ip fault");
         awaitVerdict(1, 2, "ok", WITHIN);

@@ -3,6 +3,7 @@ package io.onlink.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.onlink.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ final class RouteWatch implements AutoCloseable {
     @Override
     public void close() {
         monitors.forEach(Process::destroyForcibly);
-        monitors.forEach(
-                monitor -> monitor.onExit().orTimeout(10, TimeUnit.SECONDS).join());
+        monitors.forEach(monitor ->
+                monitor.onExit().orTimeout(Patience.SECONDS, TimeUnit.SECONDS).join());
     }
 }

@@ -23,6 +23,7 @@ class SixNodesIT extends OnHosts {
     private static final String[] BY_EVENT = {"--resync", "1h"};
 
     private final Process[] agents = new Process[N + 1];
+    private int marks;
 
     SixNodesIT() {
         super(N);
@@ -40,7 +41,7 @@ class SixNodesIT extends OnHosts {
     void changedNodeIpIsFollowed() throws Exception {
         List<Process> monitors = monitors(1, 2, 3, 4);
         agents[5].destroy();
-        assertThat(agents[5].waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(agents[5], 143);
         net.ip(5, "addr add 172.31.7.55/24 dev eth0");
         net.agentAs(5, "172.31.7.55", "10.42.5.0/24");
         for (int host = 1; host <= 4; host++) {
@@ -129,6 +130,7 @@ class SixNodesIT extends OnHosts {
                     .redirectOutput(file(host).toFile())
                     .start());
         }
+        IntStream.of(hosts).forEach(this::awaitMonitor);
         return monitors;
     }
 
@@ -136,13 +138,20 @@ class SixNodesIT extends OnHosts {
         return work.resolve("monitor" + host);
     }
 
-    /** The routes of Onlink that were deleted so far; a test route shows that the monitor has printed them all. */
-    private List<String> deletions(int host) {
-        await().atMost(Netns.SOON).until(() -> {
-            net.ip(host, "route add 192.0.2.0/24 dev eth0");
-            net.ip(host, "route del 192.0.2.0/24 dev eth0");
-            return Files.readString(file(host)).contains("Deleted 192.0.2.0/24");
+    /** Changes a new test route until the monitor prints it. The monitor then runs, and has printed all changes. */
+    private void awaitMonitor(int host) {
+        marks++;
+        String mark = "192.0.2." + marks + " dev eth0";
+        await().until(() -> {
+            net.ip(host, "route add " + mark);
+            net.ip(host, "route del " + mark);
+            return Files.readString(file(host)).contains("Deleted " + mark);
         });
+    }
+
+    /** The routes of Onlink that were deleted so far. */
+    private List<String> deletions(int host) {
+        awaitMonitor(host);
         try {
             return Files.readString(file(host))
                     .lines()

@@ -104,12 +104,12 @@ class StartIT extends OnHosts {
         net.awaitLog(1, "connected to the mesh");
         String trouble = "cannot listen on TCP 127.0.0.1:5115: Address already in use; stop the other program"
                 + " (ss -antp 'sport = :5115'), or choose another --http, or off";
-        assertThat(net.log(1)).contains("WARN  " + trouble);
-        assertThat(net.onlink(1, "status")).contains("tunnel    up").contains("http      " + trouble);
+        net.awaitLog(1, "WARN  " + trouble);
+        net.awaitStatus(1, "tunnel    up", "http      " + trouble);
         other.destroyForcibly().waitFor();
         net.awaitLog(1, "resolved: " + trouble);
-        assertThat(net.metrics(1)).contains("onlink_tunnel_up 1");
-        assertThat(net.onlink(1, "status")).doesNotContain("http      ");
+        net.awaitMetrics(1, "onlink_tunnel_up 1");
+        await().untilAsserted(() -> assertThat(net.onlink(1, "status")).doesNotContain("http      "));
         assertThat(net.logged(1, "WARN  " + trouble)).as("logged once").isOne();
     }
 
@@ -125,7 +125,7 @@ class StartIT extends OnHosts {
         await().atMost(Netns.SOON).until(() -> Files.exists(run.resolve("onlink.sock")));
         assertThat(net.ended(1, Netns.LAUNCHER, "leave", "--run-dir", run.toString()))
                 .startsWith("0: ");
-        assertThat(agent.waitFor()).isZero();
+        Netns.awaitEnd(agent, 0);
     }
 
     private void awaitListening(String port) {
@@ -242,7 +242,7 @@ class StartIT extends OnHosts {
         net.awaitLog(1, "seed no.invalid:5114: no.invalid");
         await().atMost(Netns.SOON).until(() -> net.logged(1, "DEBUG seed no.invalid:5114: ") >= 2);
         assertThat(net.logged(1, "does not resolve to an IPv4 address")).isOne();
-        assertThat(net.onlink(1, "status")).contains("tunnel    up").contains("waiting for a seed");
+        net.awaitStatus(1, "tunnel    up", "waiting for a seed");
     }
 
     @Test

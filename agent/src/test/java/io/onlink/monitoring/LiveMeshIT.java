@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -140,7 +139,7 @@ class LiveMeshIT {
         prometheus.scrape(1, 2, 3, 4, 5);
         awaitNumber("count(up)", 5);
         net.onlink(6, "leave");
-        assertThat(agents[6].waitFor(20, TimeUnit.SECONDS)).isTrue();
+        Netns.awaitEnd(agents[6], 0);
         awaitWhole(5);
         assertFiredSoFar();
 
