@@ -1,33 +1,43 @@
 package io.onlink.core.gossip.swim;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Sends queued updates to a few random members at a time, in addition to those that travel with pings and acks. This is
- * memberlist's gossip interval; SWIM itself only piggybacks.
+ * This class sends queued updates to a few random members at a time, as memberlist does in its gossip interval. SWIM
+ * itself lets updates travel only with pings and acks.
  */
 final class GossipRounds {
-    /** Members that receive updates in one round. */
+    /** This many members receive updates in one round. */
     static final int FANOUT = 3;
 
-    /** Members that a node tells at once about a change of its own record. */
+    /** A node tells this many members at once about a change of its own record. */
     static final int ANNOUNCE_TO = 12;
+
+    /**
+     * Each member broadcasts a leave again after these nanoseconds, for members whose outage was too short to be
+     * noticed. After a longer outage, a member is told of all leaves when it returns.
+     */
+    private static final long REPEAT_LEAVE_AFTER = TimeUnit.SECONDS.toNanos(20);
 
     private final MembershipRules membership;
     private final Outbox outbox;
     private final RandomGenerator random;
     private long lastAt;
+    private long leavesRepeatedUntil;
 
     GossipRounds(long now, MembershipRules membership, Outbox outbox, RandomGenerator random) {
         this.membership = membership;
         this.outbox = outbox;
         this.random = random;
         this.lastAt = now - Timing.GOSSIP_INTERVAL;
+        this.leavesRepeatedUntil = now;
     }
 
     void tick(long now) {
+        repeatLeaves(now - REPEAT_LEAVE_AFTER);
         if (!Timing.due(deadline(), now)) {
             return;
         }
@@ -38,6 +48,20 @@ final class GossipRounds {
                 outbox.send(member.contact(), new Message.News(updates));
             }
         }
+    }
+
+    /** Queues the leaves that this node has heard before this time, each once. It looks for them once a second. */
+    private void repeatLeaves(long until) {
+        if (until - leavesRepeatedUntil < Timing.PROBE_INTERVAL) {
+            return;
+        }
+        for (Member left : membership.members.leftSince(leavesRepeatedUntil)) {
+            MemberList.Tombstone tombstone = membership.members.tombstone(left.boot());
+            if (tombstone != null && tombstone.since() - until < 0) {
+                membership.broadcasts.add(left.boot());
+            }
+        }
+        leavesRepeatedUntil = until;
     }
 
     /** Tells some members at once about a change of this node's own record. */
@@ -67,7 +91,7 @@ final class GossipRounds {
                 .toList();
     }
 
-    /** When the next round is due. */
+    /** Returns when the next round of gossip is due, in monotonic nanoseconds. */
     long deadline() {
         if (membership.broadcasts.isEmpty() || membership.isAlone()) {
             return Timing.NEVER;
