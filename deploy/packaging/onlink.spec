@@ -36,9 +36,7 @@ cp -a "%{_topdir}/files/." "%{buildroot}"
 
 %files
 # Without /etc/onlink: rpm would rename the settings when it removes the package.
-%config(noreplace) /etc/NetworkManager/conf.d/onlink.conf
 %config(noreplace) /etc/iproute2/rt_protos.d/onlink.conf
-%config(noreplace) /etc/systemd/network/10-onlink.network
 /usr/bin/onlink
 /usr/lib/onlink
 /usr/lib/systemd/system/multi-user.target.wants/onlink-access.service
@@ -51,7 +49,7 @@ cp -a "%{_topdir}/files/." "%{buildroot}"
 %pre
 #LIFECYCLE#
 # The argument is the number of versions that are installed afterwards.
-if [ "$1" = 1 ]; then before_install; else before_upgrade; fi
+if [ "$1" = 1 ]; then before_install; else before_upgrade && keep_links_hidden; fi
 
 %post
 if [ "$1" = 1 ] && command -v systemctl >/dev/null; then systemctl --quiet --no-reload enable onlink.service || true; fi

@@ -23,8 +23,6 @@ install_files() {
   mkdir "$1/usr/lib/systemd/system/multi-user.target.wants"
   ln -s ../onlink-access.service "$1/usr/lib/systemd/system/multi-user.target.wants/"
   install -Dm 644 deploy/iproute2-onlink.conf "$1/etc/iproute2/rt_protos.d/onlink.conf"
-  install -Dm 644 deploy/systemd/10-onlink.network -t "$1/etc/systemd/network"
-  install -Dm 644 deploy/networkmanager/onlink.conf -t "$1/etc/NetworkManager/conf.d"
   cat "${completion[@]}" deploy/completion/bash.sh >"$1/usr/share/bash-completion/completions/onlink"
   cat - "${completion[@]}" deploy/completion/body.zsh <<<'#compdef onlink' >"$1/usr/share/zsh/$2/_onlink"
   install -Dm 644 deploy/onlink.yaml -t "$1/usr/share/doc/onlink/examples"

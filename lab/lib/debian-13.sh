@@ -1,8 +1,9 @@
 # shellcheck shell=bash
-# Lets the hosts of systemd.sh run Debian 13, which has Compose 2, Podman 5 and NetworkManager. To be sourced after scenario.sh.
+# Lets the hosts of systemd.sh run Debian 13, which has Compose 2, Podman 5, NetworkManager and ifupdown.
+# To be sourced after scenario.sh.
 
 DEBIAN_13_PACKAGES=aardvark-dns,busybox-static,catatonit,dbus,dnsmasq-base,docker-cli,docker-compose,docker.io,iproute2,iptables,netavark
-DEBIAN_13_PACKAGES+=,network-manager,nftables,podman,procps,runc,systemd,systemd-resolved
+DEBIAN_13_PACKAGES+=,ifupdown,network-manager,nftables,podman,procps,runc,systemd,systemd-resolved
 DEBIAN_13=$CACHE/debian/root-13-$(sha256sum <<<"$DEBIAN_13_PACKAGES" | cut -c-12)
 
 need_debian_13() {

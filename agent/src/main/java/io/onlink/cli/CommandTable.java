@@ -331,6 +331,10 @@ final class CommandTable {
                         Create the bridge, the access rules and the masquerading. The service runs it at boot.
                         Guests can then attach to the bridge. They reach the outside as in the last run of the agent.
                         $ onlink bridge"""),
+                new Command("hide-links", Help.FOR_UNITS, ALL, HostCommands::hideLinks, """
+                        Keep network managers away from the links of the mesh. The service runs it for new settings.
+                        A link that another program has configured stays with that program.
+                        $ onlink hide-links"""),
                 new Command("containers", Help.FOR_UNITS, List.of(), HostCommands::containers, """
                         Let new networks of Docker and Podman pass the filters. The service runs it while the agent is stopped.
                         $ onlink containers"""),

@@ -23,6 +23,7 @@ import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.NetworkManagers;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Service;
 import io.onlink.core.mesh.Feature;
@@ -94,6 +95,11 @@ public final class HostCommands {
             workloads.get().restore();
         }
         return call.written(0);
+    }
+
+    public static int hideLinks(Invocation call) throws ConfigException, ExitException {
+        NetworkManagers.hideLinks(call.config());
+        return 0;
     }
 
     public static int containers(Invocation call) throws ConfigException, ExitException {

@@ -9,12 +9,12 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.system.Containers;
+import io.onlink.cli.system.NetworkManagers;
 import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.cli.system.ServiceAccess;
-import io.onlink.cli.system.Undo;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.mesh.Advertisement;
@@ -39,7 +39,7 @@ import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostWatch;
-import io.onlink.feature.hostcheck.NetworkdFiles;
+import io.onlink.feature.hostcheck.NetworkFiles;
 import io.onlink.feature.workload.CniFiles;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkCheck;
@@ -87,6 +87,9 @@ public final class DoctorChecks {
             .note("the service lacks the files that let it write the CNI directory")
             .run("run", "onlink doctor --fix");
 
+    private static final String KEEP_CONFIGURATION = "Onlink leaves the link to that file. Add KeepConfiguration=yes to"
+            + " its section [Network], and run 'systemctl restart systemd-networkd'; see docs/takeover.md";
+
     public final List<Problem> problems = new ArrayList<>();
 
     /** What was checked, for people. */
@@ -115,8 +118,12 @@ public final class DoctorChecks {
                 .ifPresent(why -> problems.add(
                         Encryption.withoutEsp(why.text(), guarded && Encryption.wireGuardSuffices(config, kernel))));
         checkManagers(config.tunnel(), config.tunnel());
-        config.bridge().ifPresent(bridge -> checkManagers(bridge, bridge));
-        dump.devices().stream().findFirst().ifPresent(link -> checkManagers(link.name(), Device.PREFIX + "*"));
+        if (config.bridge().isPresent()) {
+            checkManagers(config.bridge().get(), config.bridge().get());
+        }
+        if (!dump.devices().isEmpty()) {
+            checkManagers(dump.devices().get(0).name(), Device.PREFIX + "*");
+        }
         if (nodeIp.isEmpty()) {
             problems.add(
                     Code.NODE_IP
@@ -257,29 +264,38 @@ public final class DoctorChecks {
     }
 
     /** Checks one link. The repair covers all links that match the pattern. */
-    private void checkManagers(String link, String pattern) {
-        String name = pattern.replace("-*", "");
-        NetworkdFiles.managing(link)
-                .ifPresent(file -> problems.add(Code.NETWORKD
-                        .error(file + " matches " + link
-                                + ", so systemd-networkd removes the mesh's addresses and routes when it starts")
-                        .run(
-                                "run",
-                                "printf '[Match]\\nName=" + pattern
-                                        + "\\n[Link]\\nUnmanaged=yes\\n' > /etc/systemd/network/00-onlink-" + name
-                                        + ".network; networkctl reload")));
-        // It leaves links alone that it calls unmanaged, unavailable or connected (externally).
-        Optional.of(Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
-                        .output())
-                .filter(state -> state.matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*"))
-                .ifPresent(state -> problems.add(Code.NETWORKMANAGER
-                        .error("NetworkManager manages " + link + ", so it may remove the mesh's addresses and routes")
-                        .run(
-                                "run",
-                                "printf '[device-onlink-" + name + "]\\nmatch-device=interface-name:" + pattern
-                                        + "\\nmanaged=0\\n' > /etc/NetworkManager/conf.d/onlink-" + name
-                                        + ".conf; nmcli general reload; nmcli device set " + Problem.word(link)
-                                        + " managed no")));
+    private void checkManagers(String link, String pattern) throws KernelException {
+        Optional<Path> file = NetworkFiles.managing(link);
+        // NetworkManager leaves links alone that it calls unmanaged, unavailable or connected (externally).
+        boolean managed = Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
+                .output()
+                .matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*");
+        // A link that another program has configured gets only a note, so that --fix leaves the link alone.
+        boolean stays = (file.isPresent() || managed) && NetworkManagers.isConfigured(link, config, kernel);
+        String advice = stays
+                ? "Onlink leaves the link as it is. Once only Onlink needs it (see docs/takeover.md), run"
+                : "run";
+        String name = "onlink-" + pattern.replace("-*", "");
+        List<Path> files = stays ? NetworkFiles.naming(link) : List.of();
+        if (file.isPresent()) {
+            String text = file.get() + " matches " + link
+                    + ", so systemd-networkd removes the mesh's addresses and routes when it starts";
+            String command = "printf '[Match]\\nName=" + pattern + "\\n[Link]\\nUnmanaged=yes\\n' > "
+                    + "/etc/systemd/network/00-" + name + ".network; networkctl reload";
+            // networkd would remove the addresses of this file from a hidden link, and all routes would go with them.
+            problems.add(
+                    files.contains(file.get())
+                            ? Code.NETWORKD.note(text).advise(KEEP_CONFIGURATION)
+                            : new Problem(Code.NETWORKD, stays, "", text, advice, command));
+        }
+        if (managed) {
+            String text = "NetworkManager manages " + link + ", so it may remove the mesh's addresses and routes"
+                    + (files.isEmpty() ? "" : "; the link is configured in " + Problem.some(files));
+            String command = "printf '[device-" + name + "]\\nmatch-device=interface-name:" + pattern
+                    + "\\nmanaged=0\\n' > /etc/NetworkManager/conf.d/" + name
+                    + ".conf; nmcli general reload; nmcli device set " + Problem.word(link) + " managed no";
+            problems.add(new Problem(Code.NETWORKMANAGER, stays, "", text, advice, command));
+        }
     }
 
     /** The checks of a running agent, for the peers that have routes now. */
@@ -369,7 +385,7 @@ public final class DoctorChecks {
         List<Problem> safe = problems.stream()
                 .filter(one -> EnumSet.of(Code.MODULE, Code.FORWARDING, Code.NETWORKD, Code.NETWORKMANAGER)
                         .contains(one.code()))
-                .filter(one -> !one.command().isEmpty())
+                .filter(one -> !one.command().isEmpty() && !one.isNote())
                 .toList();
         for (Problem problem : safe) {
             // A container image may lack the programs sysctl and modprobe.
@@ -380,9 +396,7 @@ public final class DoctorChecks {
                             dump, config.tunnel(), config.bridge().orElse("")));
                 default -> {
                     if (isService(config)) {
-                        Undo.note(
-                                "network-managers",
-                                "rm -f /etc/systemd/network/00-onlink-*.network /etc/NetworkManager/conf.d/onlink-*.conf");
+                        NetworkManagers.noteUndo();
                     }
                     Programs.shell(problem.command());
                 }

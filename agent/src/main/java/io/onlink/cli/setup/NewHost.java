@@ -17,6 +17,7 @@ import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.query.StoppedAgent;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
+import io.onlink.cli.system.NetworkManagers;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
@@ -98,16 +99,13 @@ final class NewHost {
             problems = preflight.check(config, service);
         }
         problems.stream()
-                // The start takes care of these.
-                .filter(problem ->
-                        !service || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
+                // The start hides a link that no other program has configured.
+                .filter(problem -> !service
+                        || problem.isNote()
+                        || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
                 .forEach(problem -> out.println(
                         (problem.code() == Code.UNJUDGED ? "not judged: " : problem.isNote() ? "note: " : "warning: ")
                                 + problem));
-
-        if (service) {
-            Service.hideLinks(config);
-        }
     }
 
     /** Without the flag, it asks only if the firewall is in the way. */
@@ -147,6 +145,7 @@ final class NewHost {
         if (!runs) {
             outcome.changed();
             Service.install(out);
+            NetworkManagers.hideLinks(config);
             Service.allowCni(config);
             Service.start();
             out.println("started the service " + Service.NAME);

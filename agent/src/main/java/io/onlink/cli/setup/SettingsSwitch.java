@@ -8,6 +8,7 @@ import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.system.HostFirewall;
+import io.onlink.cli.system.NetworkManagers;
 import io.onlink.cli.system.Openings;
 import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.Service;
@@ -71,11 +72,8 @@ final class SettingsSwitch {
         boolean restarted = false;
         try {
             open(both);
-            if (service
-                    && !Openings.of(before)
-                            .forwarded()
-                            .equals(Openings.of(after).forwarded())) {
-                Service.hideLinks(after);
+            if (service) {
+                NetworkManagers.hideLinks(after);
             }
             if (mayOpenCni) {
                 Service.allowCni(after);

@@ -50,8 +50,9 @@ public final class Programs {
     }
 
     /** Runs a step of the script {@code onlink-units}. */
-    static Result step(String name) {
-        return run(System.getProperty("onlink.launcher.home") + "/bin/onlink-units", name);
+    static Result step(String name, String... arguments) {
+        String script = System.getProperty("onlink.launcher.home") + "/bin/onlink-units";
+        return run(Stream.concat(Stream.of(script, name), Stream.of(arguments)).toArray(String[]::new));
     }
 
     /** Runs a script. It must contain nothing that the agent has supplied as text; {@code ArchitectureTest} lists the callers. */

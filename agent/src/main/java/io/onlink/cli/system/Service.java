@@ -6,23 +6,17 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.CniFiles;
-import io.onlink.linux.model.Device;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Installs, starts and asks the systemd service that runs the agent. It also writes the files that keep the host's network
- * managers away from the links of the mesh.
- */
+/** Installs, starts and asks the systemd service that runs the agent. */
 public final class Service {
     public static final String NAME = "onlink";
 
@@ -41,7 +35,6 @@ public final class Service {
             "onlink-subnet.service",
             "onlink-users.service");
     private static final Path UNIT_DIRECTORY = Path.of("/etc/systemd/system");
-    private static final Path PACKAGED_NETWORK = Path.of("/etc/systemd/network/10-onlink.network");
     private static final String CNI_GROUP = "onlink-cni";
     /** The level in a line of the agent's log. */
     private static final String ERROR = " ERROR ";
@@ -138,7 +131,6 @@ public final class Service {
         Path protocol = Path.of("/etc/iproute2/rt_protos.d/onlink.conf");
         Undo.note("iproute2", "[ -e /usr/lib/onlink ] || rm -f " + protocol);
         HostFiles.update(protocol, HostFiles.read(home.resolve("deploy/iproute2-onlink.conf")));
-        HostFiles.writePublic(Path.of("/run/onlink.new"), "");
         Programs.run("systemctl", "daemon-reload").orThrow("install the service");
         out.println("installed the service " + NAME + " and " + command);
     }
@@ -154,48 +146,6 @@ public final class Service {
                                 "install all units of deploy/systemd, and run",
                                 "systemctl add-wants multi-user.target " + ACCESS_UNIT))
                 : Optional.empty();
-    }
-
-    /** Tells systemd-networkd and NetworkManager to leave the mesh's links alone. A bridge that exists may be theirs. */
-    public static void hideLinks(Config config) throws ExitException {
-        List<String> links = new ArrayList<>(List.of(config.tunnel(), Device.PREFIX + "*", ResolverFiles.LINK));
-        config.bridge()
-                .filter(bridge -> !Files.exists(Path.of("/sys/class/net", bridge)))
-                .ifPresent(links::add);
-        if (Files.exists(PACKAGED_NETWORK)
-                && List.of(
-                                Setting.TUNNEL.defaultText(),
-                                Device.PREFIX + "*",
-                                ResolverFiles.LINK,
-                                Setting.BRIDGE.recommended().orElseThrow())
-                        .containsAll(links)) {
-            return;
-        }
-        hide(
-                "systemd-networkd",
-                PACKAGED_NETWORK.resolveSibling("00-onlink-links.network"),
-                "[Match]\nName=" + String.join(" ", links) + "\n\n[Link]\nUnmanaged=yes\n",
-                "networkctl",
-                "reload");
-        hide(
-                "NetworkManager",
-                Path.of("/etc/NetworkManager/conf.d/onlink-links.conf"),
-                "[device-onlink-links]\nmatch-device=interface-name:" + String.join(",interface-name:", links)
-                        + "\nmanaged=0\n",
-                "nmcli",
-                "general",
-                "reload",
-                "conf");
-    }
-
-    private static void hide(String manager, Path file, String text, String... reload) throws ExitException {
-        if (Files.isDirectory(file.resolveSibling("."))) {
-            Undo.note(manager, "rm -f " + file);
-            HostFiles.update(file, text);
-            if (Programs.run("systemctl", "-q", "is-active", manager).succeeded()) {
-                Programs.run(reload);
-            }
-        }
     }
 
     /** The files that let the service write the CNI directory. With a chosen subnet, containers wait for it after each boot. */

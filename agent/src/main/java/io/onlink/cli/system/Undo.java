@@ -20,6 +20,11 @@ public final class Undo {
         HostFiles.update(DIRECTORY.resolve(name), script + "\n");
     }
 
+    /** Gives the script the present time. */
+    static void touch(String name) {
+        DIRECTORY.resolve(name).toFile().setLastModified(System.currentTimeMillis());
+    }
+
     /** Takes back a change that has failed. */
     static void run(String name) throws ExitException {
         if (Programs.run("/bin/sh", DIRECTORY.resolve(name).toString()).succeeded()) {

@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.feature.hostcheck.NetworkFiles;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.linux.model.Change;
@@ -25,6 +26,10 @@ public final class EarlyBridge {
      * @throws ExitException if the kernel refuses it
      */
     public static String create(Config config) throws ExitException {
+        return create(config, NetworkFiles.isHidden(Setting.BRIDGE.recommended().orElseThrow()));
+    }
+
+    static String create(Config config, boolean usualIsHidden) throws ExitException {
         String bridge = config.bridge().orElse(null);
         if (bridge == null) {
             return "the setting bridge is not set";
@@ -33,9 +38,10 @@ public final class EarlyBridge {
             if (linux.index(bridge).isPresent()) {
                 return bridge + " exists";
             }
-            // A network manager may not configure a link that it has not created. The usual name is hidden from them.
-            if (!bridge.equals(Setting.BRIDGE.recommended().orElseThrow())
-                    && OriginalState.hasFound(config.stateDir(), bridge)) {
+            // A network manager may not configure a link that it has not created.
+            boolean isOurs =
+                    usualIsHidden && bridge.equals(Setting.BRIDGE.recommended().orElseThrow());
+            if (!isOurs && OriginalState.hasFound(config.stateDir(), bridge)) {
                 return "another program created " + bridge
                         + " last time, so it is left to that program or to the agent";
             }

@@ -7,9 +7,11 @@ import io.onlink.core.route.plan.Hop;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.hostcheck.NetworkFiles;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.RouteMessage;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -81,10 +83,14 @@ public final class OldRoutes {
                                     : ", so the packet guard drops packets from there"))
                     .advise("keep the old routes and 'guard: off' until those hosts run Onlink with these subnets");
         }
+        // The service cannot read the files of NetworkManager and netplan.
+        List<Path> files = NetworkFiles.naming(config.tunnel());
         return Code.OTHER_IPIP
                 .note("Onlink has its own route for each old route through " + config.tunnel())
                 .run(
-                        "delete the old routes, also from the network configuration",
+                        "remove the old routes from "
+                                + (files.isEmpty() ? "the network configuration" : Problem.some(files))
+                                + " as docs/takeover.md describes, and then delete them",
                         old.stream().map(this::flush).distinct().collect(Collectors.joining("; ")));
     }
 

@@ -20,14 +20,13 @@ class EarlyBridgeTest {
     Path state;
 
     private String create(String bridge) throws Exception {
-        return EarlyBridge.create(FreshHost.reader()
-                .read(
-                        List.of(
-                                "--subnet=auto",
-                                "--overlay-cidr=10.42.0.0/16",
-                                "--bridge=" + bridge,
-                                "--state-dir=" + state),
-                        Map.of()));
+        return create(bridge, true);
+    }
+
+    private String create(String bridge, boolean hidden) throws Exception {
+        List<String> flags =
+                List.of("--subnet=auto", "--overlay-cidr=10.42.0.0/16", "--bridge=" + bridge, "--state-dir=" + state);
+        return EarlyBridge.create(FreshHost.reader().read(flags, Map.of()), hidden);
     }
 
     @Test
@@ -48,6 +47,7 @@ class EarlyBridgeTest {
         Namespace.inside(() -> OriginalState.in(state).noteSysctl("ip_forward", 0));
         Namespace.inside(() -> {
             assertThat(create("br0")).startsWith("another program created br0");
+            assertThat(create("mybr0", false)).startsWith("another program created mybr0");
             assertThat(run("ip link show type bridge")).isEmpty();
             assertThat(create("mybr0")).as("Docker may have been first").isEqualTo("created mybr0");
         });

@@ -1,0 +1,78 @@
+package io.onlink.cli.system;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.error.ExitException;
+import io.onlink.feature.hostcheck.NetworkFiles;
+import io.onlink.feature.names.ResolverFiles;
+import io.onlink.host.restore.OriginalState;
+import io.onlink.host.restore.RecordingKernel;
+import io.onlink.linux.model.Device;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Hides the links of the mesh from systemd-networkd and NetworkManager, which would remove the agent's addresses and
+ * routes. A manager also removes its own configuration from a link that becomes hidden. So Onlink never hides a link
+ * that another program has configured.
+ */
+public final class NetworkManagers {
+    /** The name of the undo script. The service runs {@link #hideLinks} if the settings are newer than this script. */
+    private static final String UNDO = "network-managers";
+
+    private NetworkManagers() {}
+
+    /** Whether a manager's file names the link, or the link has an address or a tunnel route of another program. */
+    public static boolean isConfigured(String name, Config config, LinuxKernel kernel) throws KernelException {
+        Link link = new RecordingKernel(kernel, kernel, OriginalState.in(config.stateDir()))
+                .dump()
+                .link(name)
+                .orElse(null);
+        if (link != null && !link.foreignAddresses().isEmpty()) {
+            return true;
+        }
+        boolean hasOldRoutes = name.equals(config.tunnel())
+                && !kernel.foreignTunnelRoutes(config.overlay()).isEmpty();
+        return hasOldRoutes || !NetworkFiles.naming(name).isEmpty();
+    }
+
+    /** Hides each link of these settings, unless it is hidden already or another program has configured it. */
+    public static void hideLinks(Config config) throws ExitException {
+        List<String> links = new ArrayList<>(List.of(Device.PREFIX + "*", ResolverFiles.LINK, config.tunnel()));
+        config.bridge().ifPresent(links::add);
+        List<String> free = new ArrayList<>();
+        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
+            for (String link : links) {
+                if (!NetworkFiles.isHidden(link) && !isConfigured(link, config, kernel)) {
+                    free.add(link);
+                }
+            }
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
+        noteUndo();
+        for (String link : free) {
+            String name = "onlink-" + link.replace("-*", "");
+            HostFiles.update(
+                    Path.of("/etc/NetworkManager/conf.d", name + ".conf"),
+                    "[device-" + name + "]\nmatch-device=interface-name:" + link + "\nmanaged=0\n");
+            HostFiles.update(
+                    Path.of("/etc/systemd/network", "00-" + name + ".network"),
+                    "[Match]\nName=" + link + "\n[Link]\nUnmanaged=yes\n");
+        }
+        if (!free.isEmpty()) {
+            Programs.step("reload-managers", free.toArray(String[]::new));
+        }
+        Undo.touch(UNDO);
+    }
+
+    /** Lets {@code onlink reset} and a purge remove the files that hide links, also those that the user has written. */
+    public static void noteUndo() throws ExitException {
+        Undo.note(UNDO, """
+                rm -f /etc/systemd/network/00-onlink-*.network /etc/NetworkManager/conf.d/onlink-*.conf
+                [ -e /usr/sbin/NetworkManager ] || rmdir -p /etc/NetworkManager/conf.d 2>/dev/null || true""");
+    }
+}

@@ -1,0 +1,169 @@
+package io.onlink.feature.hostcheck;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
+
+/**
+ * Reads the files in which systemd-networkd, NetworkManager and ifupdown configure links. A file that this process
+ * cannot read counts as empty.
+ */
+public final class NetworkFiles {
+    private static final Path ROOT = Path.of("/");
+
+    /** A file hides those of the same name in later directories. netplan writes to {@code run}. */
+    private static final List<String> PREFIXES = List.of("etc", "run", "usr/local/lib", "usr/lib", "lib");
+
+    /** The start of a setting that has names of links. The files of ifupdown and ifcfg files have no sections. */
+    private static final Pattern NAMES =
+            Pattern.compile("((Match|NetDev)\\.Name|(connection|match)\\.interface-name)=(?!!)|\\.");
+
+    /** With one of these settings, networkd removes nothing that other programs have added to a link. */
+    private static final Pattern HARMLESS =
+            Pattern.compile("(Link\\.Unmanaged|Network\\.KeepConfiguration)=(yes|true|on|1)");
+
+    /** Written by networkd when it runs. */
+    private static final Path STATE = Path.of("/run/systemd/netif/state");
+
+    private NetworkFiles() {}
+
+    /**
+     * The file that lets networkd remove the addresses and nexthop objects of other programs from a link when it
+     * starts. Empty if there is no such file, or if networkd has not run since the boot.
+     */
+    public static Optional<Path> managing(String link) {
+        return !link.isEmpty() && Files.exists(STATE) ? managing(link, ROOT) : Optional.empty();
+    }
+
+    static Optional<Path> managing(String link, Path root) {
+        return firstMatch(link, root).filter(file -> lines(file).stream().noneMatch(HARMLESS.asMatchPredicate()));
+    }
+
+    /** Whether a file of Onlink hides the link. Onlink writes the files for both managers together. */
+    public static boolean isHidden(String link) {
+        Optional<Path> file = firstMatch(link, ROOT);
+        return file.isPresent() && file.get().getFileName().toString().matches("[01]0-onlink[-.].*");
+    }
+
+    /** The files that configure this link by its name. A file for all links does not count. */
+    public static List<Path> naming(String link) {
+        return naming(link, ROOT);
+    }
+
+    static List<Path> naming(String link, Path root) {
+        return Stream.of(
+                        find(root, "systemd/network", "*.{network,netdev}"),
+                        find(root, "NetworkManager/system-connections", "*"),
+                        find(root, "sysconfig/network-scripts", "{ifcfg,route}-*"),
+                        find(root, "network", "interfaces"),
+                        find(root, "network/interfaces.d", "*"))
+                .flatMap(Collection::stream)
+                .filter(file -> names(lines(file), link))
+                .toList();
+    }
+
+    private static boolean names(List<String> lines, String link) {
+        // NetworkManager describes the links of other programs in profiles that it generates.
+        if (unmanages(lines) || lines.contains(".nmmeta.nm-generated=true")) {
+            return false;
+        }
+        return lines.stream()
+                .filter(line -> NAMES.matcher(line).lookingAt())
+                .flatMap(line -> Stream.of(line.split("[\\s=;\"']+", -1)))
+                .anyMatch(word -> !word.equals("*") && glob(word, link));
+    }
+
+    private static boolean unmanages(List<String> lines) {
+        return lines.stream().anyMatch(line -> line.matches("Link\\.Unmanaged=(yes|true|on|1)"));
+    }
+
+    /** The files of this directory under all prefixes, sorted by their names. */
+    private static Collection<Path> find(Path root, String directory, String glob) {
+        SortedMap<String, Path> files = new TreeMap<>();
+        for (String prefix : PREFIXES) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(root.resolve(prefix + "/" + directory), glob)) {
+                all.forEach(file -> files.putIfAbsent(file.getFileName().toString(), file));
+            } catch (IOException | DirectoryIteratorException e) {
+                // Most hosts have only some of the directories.
+            }
+        }
+        return files.values();
+    }
+
+    /** The file that networkd applies to the link, as systemd.network(5) describes. */
+    private static Optional<Path> firstMatch(String link, Path root) {
+        for (Path file : find(root, "systemd/network", "*.network")) {
+            List<String> lines = lines(file);
+            // Conditions other than the name are not evaluated. Most are for other kinds of link, such as wireless
+            // ones.
+            boolean onlyNames = lines.stream().allMatch(line -> !line.startsWith("Match.") || isName(line));
+            if (!lines.isEmpty() && matches(lines, link) && (onlyNames || unmanages(lines))) {
+                return Optional.of(file);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Each setting as {@code Section.Key=value}. */
+    private static List<String> lines(Path file) {
+        List<String> settings = new ArrayList<>();
+        String section = "";
+        try {
+            for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
+                String text = line.strip();
+                if (text.startsWith("[")) {
+                    section = text.replaceAll("[\\[\\]]", "");
+                } else if (!text.isEmpty() && !text.startsWith("#") && !text.startsWith(";")) {
+                    settings.add(section + "." + text.replaceFirst("\\s*=\\s*", "="));
+                }
+            }
+        } catch (IOException e) {
+            return List.of();
+        }
+        return settings;
+    }
+
+    private static boolean isName(String line) {
+        return line.startsWith("Match.Name=");
+    }
+
+    /** Without a name, a file matches every link. */
+    private static boolean matches(List<String> lines, String link) {
+        List<String> names = lines.stream()
+                .filter(NetworkFiles::isName)
+                .map(line -> line.substring(line.indexOf('=') + 1))
+                .filter(value -> !value.isEmpty())
+                .toList();
+        return names.isEmpty() || names.stream().anyMatch(value -> matches(value, link));
+    }
+
+    /** Patterns as in a shell, separated by blanks. An exclamation mark before the first inverts the list. */
+    private static boolean matches(String patterns, String link) {
+        boolean inverted = patterns.startsWith("!");
+        return inverted
+                != Arrays.stream(patterns.substring(inverted ? 1 : 0).split("\\s+", -1))
+                        .anyMatch(pattern -> glob(pattern, link));
+    }
+
+    private static boolean glob(String pattern, String link) {
+        try {
+            return FileSystems.getDefault().getPathMatcher("glob:" + pattern).matches(Path.of(link));
+        } catch (PatternSyntaxException e) {
+            return false;
+        }
+    }
+}
