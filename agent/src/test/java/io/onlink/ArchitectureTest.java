@@ -385,7 +385,14 @@ class ArchitectureTest {
     @Test
     void noAnswerOfTheAgentReachesAShell() throws IOException {
         assertThat(users(target -> target.getFullName().matches(".*\\.(Programs\\.shell|Undo\\.note)\\(.*")))
-                .containsExactly("DockerNetwork", "DoctorChecks", "Firewalld", "PodmanNetwork", "Service", "Ufw")
+                .containsExactly(
+                        "DockerNetwork",
+                        "DoctorChecks",
+                        "Firewalld",
+                        "NetworkManagers",
+                        "PodmanNetwork",
+                        "Service",
+                        "Ufw")
                 .doesNotContainAnyElementsOf(
                         users(target -> target.getFullName().startsWith("io.onlink.cli.client."))
                                 .toList());

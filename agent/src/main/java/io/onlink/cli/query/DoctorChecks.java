@@ -39,7 +39,7 @@ import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostWatch;
-import io.onlink.feature.hostcheck.NetworkFiles;
+import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.feature.workload.CniFiles;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkCheck;
@@ -265,7 +265,7 @@ public final class DoctorChecks {
 
     /** Checks one link. The repair covers all links that match the pattern. */
     private void checkManagers(String link, String pattern) throws KernelException {
-        Optional<Path> file = NetworkFiles.managing(link);
+        Optional<Path> file = ManagerFiles.managing(link);
         // NetworkManager leaves links alone that it calls unmanaged, unavailable or connected (externally).
         boolean managed = Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
                 .output()
@@ -276,7 +276,7 @@ public final class DoctorChecks {
                 ? "Onlink leaves the link as it is. Once only Onlink needs it (see docs/takeover.md), run"
                 : "run";
         String name = "onlink-" + pattern.replace("-*", "");
-        List<Path> files = stays ? NetworkFiles.naming(link) : List.of();
+        List<Path> files = stays ? ManagerFiles.naming(link) : List.of();
         if (file.isPresent()) {
             String text = file.get() + " matches " + link
                     + ", so systemd-networkd removes the mesh's addresses and routes when it starts";

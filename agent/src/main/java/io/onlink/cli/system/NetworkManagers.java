@@ -2,7 +2,7 @@ package io.onlink.cli.system;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
-import io.onlink.feature.hostcheck.NetworkFiles;
+import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
@@ -13,6 +13,8 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Hides the links of the mesh from systemd-networkd and NetworkManager, which would remove the agent's addresses and
@@ -36,17 +38,19 @@ public final class NetworkManagers {
         }
         boolean hasOldRoutes = name.equals(config.tunnel())
                 && !kernel.foreignTunnelRoutes(config.overlay()).isEmpty();
-        return hasOldRoutes || !NetworkFiles.naming(name).isEmpty();
+        return hasOldRoutes || !ManagerFiles.naming(name).isEmpty();
     }
 
     /** Hides each link of these settings, unless it is hidden already or another program has configured it. */
     public static void hideLinks(Config config) throws ExitException {
-        List<String> links = new ArrayList<>(List.of(Device.PREFIX + "*", ResolverFiles.LINK, config.tunnel()));
+        // The kernel creates tunl0 with a tunnel of any name, and a file for all links would set tunl0 up.
+        Set<String> links =
+                new TreeSet<>(List.of(Device.PREFIX + "*", ResolverFiles.LINK, Link.FALLBACK, config.tunnel()));
         config.bridge().ifPresent(links::add);
         List<String> free = new ArrayList<>();
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             for (String link : links) {
-                if (!NetworkFiles.isHidden(link) && !isConfigured(link, config, kernel)) {
+                if (!ManagerFiles.isHidden(link) && !isConfigured(link, config, kernel)) {
                     free.add(link);
                 }
             }

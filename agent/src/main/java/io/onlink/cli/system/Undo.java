@@ -22,7 +22,7 @@ public final class Undo {
 
     /** Gives the script the present time. */
     static void touch(String name) {
-        DIRECTORY.resolve(name).toFile().setLastModified(System.currentTimeMillis());
+        Programs.run("touch", "-c", DIRECTORY.resolve(name).toString());
     }
 
     /** Takes back a change that has failed. */

@@ -4,7 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
-import io.onlink.feature.hostcheck.NetworkFiles;
+import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.host.restore.RecordingKernel;
 import io.onlink.linux.model.Change;
@@ -26,7 +26,7 @@ public final class EarlyBridge {
      * @throws ExitException if the kernel refuses it
      */
     public static String create(Config config) throws ExitException {
-        return create(config, NetworkFiles.isHidden(Setting.BRIDGE.recommended().orElseThrow()));
+        return create(config, ManagerFiles.isHidden(Setting.BRIDGE.recommended().orElseThrow()));
     }
 
     static String create(Config config, boolean usualIsHidden) throws ExitException {

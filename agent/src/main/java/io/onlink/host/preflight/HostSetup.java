@@ -27,7 +27,7 @@ import io.onlink.core.state.RejoinFile;
 import io.onlink.feature.carrier.LocalHost;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.carrier.UdpModule;
-import io.onlink.feature.hostcheck.NetworkFiles;
+import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.host.restore.OriginalState;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Device;
@@ -345,7 +345,7 @@ public final class HostSetup {
 
     private static void warnOfNetworkd(TunnelSettings links) {
         for (String link : List.of(links.tunnel(), links.bridge())) {
-            NetworkFiles.managing(link)
+            ManagerFiles.managing(link)
                     .ifPresent(file -> LOG.warn(
                             "{} matches {}, so systemd-networkd removes the mesh's addresses and routes when it starts; run"
                                     + " 'onlink doctor'",

@@ -7,7 +7,7 @@ import io.onlink.core.route.plan.Hop;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.hostcheck.NetworkFiles;
+import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.RouteMessage;
@@ -84,7 +84,7 @@ public final class OldRoutes {
                     .advise("keep the old routes and 'guard: off' until those hosts run Onlink with these subnets");
         }
         // The service cannot read the files of NetworkManager and netplan.
-        List<Path> files = NetworkFiles.naming(config.tunnel());
+        List<Path> files = ManagerFiles.naming(config.tunnel());
         return Code.OTHER_IPIP
                 .note("Onlink has its own route for each old route through " + config.tunnel())
                 .run(

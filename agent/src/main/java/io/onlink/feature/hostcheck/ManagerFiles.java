@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * Reads the files in which systemd-networkd, NetworkManager and ifupdown configure links. A file that this process
  * cannot read counts as empty.
  */
-public final class NetworkFiles {
+public final class ManagerFiles {
     private static final Path ROOT = Path.of("/");
 
     /** A file hides those of the same name in later directories. netplan writes to {@code run}. */
@@ -39,7 +39,7 @@ public final class NetworkFiles {
     /** Written by networkd when it runs. */
     private static final Path STATE = Path.of("/run/systemd/netif/state");
 
-    private NetworkFiles() {}
+    private ManagerFiles() {}
 
     /**
      * The file that lets networkd remove the addresses and nexthop objects of other programs from a link when it
@@ -144,7 +144,7 @@ public final class NetworkFiles {
     /** Without a name, a file matches every link. */
     private static boolean matches(List<String> lines, String link) {
         List<String> names = lines.stream()
-                .filter(NetworkFiles::isName)
+                .filter(ManagerFiles::isName)
                 .map(line -> line.substring(line.indexOf('=') + 1))
                 .filter(value -> !value.isEmpty())
                 .toList();

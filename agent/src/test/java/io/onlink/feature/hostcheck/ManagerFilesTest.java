@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class NetworkFilesTest {
+class ManagerFilesTest {
     @TempDir
     private Path root;
 
@@ -31,7 +31,7 @@ class NetworkFilesTest {
             """)
     void aFileMatchesTheTunnel(String lines, boolean managed) throws Exception {
         Path file = write("etc/systemd/network/50-all.network", lines);
-        assertThat(NetworkFiles.managing("tunl0", root).equals(Optional.of(file)))
+        assertThat(ManagerFiles.managing("tunl0", root).equals(Optional.of(file)))
                 .isEqualTo(managed);
     }
 
@@ -61,18 +61,18 @@ class NetworkFilesTest {
             """)
     void onlyAFileThatNamesTheTunnelOwnsIt(String name, String lines, boolean owns) throws Exception {
         Path file = write(name, lines);
-        assertThat(NetworkFiles.naming("tunl0", root)).isEqualTo(owns ? List.of(file) : List.of());
+        assertThat(ManagerFiles.naming("tunl0", root)).isEqualTo(owns ? List.of(file) : List.of());
     }
 
     @Test
     void theFirstMatchCounts() throws Exception {
         Path all = write("lib/systemd/network/10-all.network", "[Match];Name=*");
         write("lib/systemd/network/05-wifi.network", "[Match];Type=wlan");
-        assertThat(NetworkFiles.managing("tunl0", root)).contains(all);
+        assertThat(ManagerFiles.managing("tunl0", root)).contains(all);
         write("etc/systemd/network/00-onlink.network", "[Match];Name=tunl0;[Link];Unmanaged=yes");
-        assertThat(NetworkFiles.managing("tunl0", root)).isEmpty();
-        assertThat(NetworkFiles.managing("br0", root)).contains(all);
+        assertThat(ManagerFiles.managing("tunl0", root)).isEmpty();
+        assertThat(ManagerFiles.managing("br0", root)).contains(all);
         write("etc/systemd/network/10-all.network", ""); // This file hides the file of the same name.
-        assertThat(NetworkFiles.managing("br0", root)).isEmpty();
+        assertThat(ManagerFiles.managing("br0", root)).isEmpty();
     }
 }
