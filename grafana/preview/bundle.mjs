@@ -15,7 +15,10 @@ const interop = {
         (line, name, _rest, module) =>
           OURS.test(module)
             ? line
-            : `${line.replace(`import ${name}`, `import __${name}`)}\nconst ${name} = (__${name} && __${name}.default) || __${name};`,
+            : [
+                line.replace(`import ${name}`, `import __${name}`),
+                `const ${name} = (__${name} && __${name}.default) || __${name};`,
+              ].join('\n'),
       );
       return { contents, loader: 'js', resolveDir: path.dirname(file) };
     });
