@@ -5,8 +5,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.Extension;
 
 /**
- * The time limit of each wait whose duration is not part of the test's claim. The limit is long, because the machine
- * may be busy. JUnit loads this class, which makes the limit the default of {@code await()}.
+ * This class holds the time limit for each wait whose duration a test does not check. The limit is long, because the
+ * machine may be busy. JUnit loads this class, which makes the limit the default of {@code await()}.
  */
 public final class Patience implements Extension {
     public static final int SECONDS = 60;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens connections as fast as possible while a new member joins. */
+/** This test opens TCP connections to an agent as fast as possible while a new member joins. */
 @Tag("netns")
 @Timeout(600)
 class ConnectionFloodIT {
@@ -50,7 +50,9 @@ class ConnectionFloodIT {
                 assertThat(mesh.metric(1, "onlink_members{state=\"alive\"}")).isEqualTo(2));
     }
 
-    /** Opens connections to host 1 and keeps the latest 200 open. Returns their number. */
+    /**
+     * Opens connections to host 1 until {@code done} is set, and keeps the latest 200 open. Returns the total opened.
+     */
     private static int openConnectionsUntil(AtomicBoolean done, ArrayDeque<Socket> open) throws IOException {
         int opened = 0;
         while (!done.get()) {

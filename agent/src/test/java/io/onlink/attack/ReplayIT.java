@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records packets of the mesh and sends them again. */
+/** These tests record gossip packets of the mesh and replay them to an agent. */
 @Tag("netns")
 @Timeout(600)
 class ReplayIT {
@@ -76,7 +76,7 @@ class ReplayIT {
         awaitRefused(before + 2L * recorded.size(), "replay");
     }
 
-    /** Waits until host 1 has rejected this many packets for these reasons. */
+    /** Waits until host 1 has rejected at least the given number of packets for the given reasons. */
     private void awaitRefused(long packets, String... reasons) {
         await().atMost(AttackedMesh.SOON)
                 .untilAsserted(() -> assertThat(mesh.refused(reasons)).isGreaterThanOrEqualTo(packets));
@@ -120,7 +120,7 @@ class ReplayIT {
         assertThat(mesh.refused("unknown_key") - unknown).isEqualTo(recorded.size());
     }
 
-    /** Whether the host's agent uses these keys. */
+    /** Returns whether the host's agent has as many keys as {@code keys} has lines, and the same first key. */
     private boolean usesKeys(int host, String keys) {
         String metrics = mesh.net.metrics(host);
         long shown = metrics.lines()

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends datagrams with nothing but a large length, for which a careless reader would allocate memory. */
+/**
+ * This test sends datagrams that hold only a length field with a large value. A careless reader would allocate that
+ * much memory.
+ */
 @Tag("netns")
 @Timeout(600)
 class ShortDatagramIT {
@@ -24,7 +27,7 @@ class ShortDatagramIT {
         try (AttackedMesh mesh = new AttackedMesh(work)) {
             mesh.watch();
             long refused = mesh.refused("size");
-            // The kernel drops datagrams while the agent gets no processor, so one round may be too few.
+            // The kernel drops datagrams while the agent gets no CPU time, so the test may need several bursts.
             await().until(() -> {
                 int replies = mesh.attack(() -> {
                     try (AttackerSocket attacker = new AttackerSocket()) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens connections that are silent, slow, or carry invalid or recorded packets. The agent must close them without an
- * answer.
+ * These tests open connections that are silent, slow, or carry invalid or recorded packets. The agent must close these
+ * connections without an answer.
  */
 @Tag("netns")
 @Timeout(600)
@@ -51,7 +51,7 @@ class StreamAttackIT {
         return socket;
     }
 
-    /** Whether the agent has closed, without having sent a byte. */
+    /** Returns whether the agent has closed the connection. Fails if the agent has sent a byte. */
     private static boolean closed(Socket socket) throws IOException {
         try {
             assertThat(socket.getInputStream().read()).as("answer").isEqualTo(-1);

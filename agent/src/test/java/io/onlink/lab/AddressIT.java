@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reboots, name services that do not answer, and changes of the node's address. */
+/** These tests cover reboots, DNS servers that do not answer, and changes of a node's address. */
 @Tag("slow")
 class AddressIT extends OnHosts {
     AddressIT() {
@@ -27,7 +27,7 @@ class AddressIT extends OnHosts {
         assertThat(net.routes(host)).isEmpty();
     }
 
-    /** Until host 1 has joined host 2, it follows a new address without a stop. */
+    /** Waits until host 1 has joined host 2. Before the join, the agent would adopt a new address without exiting. */
     private void awaitJoined() {
         net.awaitMesh(1, 2);
         await().atMost(Netns.SOON).until(() -> net.onlink(1, "status").contains("view      complete"));
@@ -56,7 +56,7 @@ class AddressIT extends OnHosts {
         assertThat(net.routes(2)).isEqualTo(net.routesTo(1, 3));
 
         second.destroyForcibly().waitFor();
-        // It may have saved its peers without host 1 since.
+        // The agent may have saved its peers without host 1 in the meantime, so the test restores the full list.
         Files.write(net.dir(3).resolve("view"), whole);
         net.cable(3, false);
         reboot(3);
@@ -67,7 +67,7 @@ class AddressIT extends OnHosts {
         assertThat(net.metrics(3)).contains("onlink_members_remembered 2.0\n");
     }
 
-    /** As after a power failure of a site whose name service is behind the mesh. */
+    /** This case occurs after a power failure at a site that reaches its DNS server only through the mesh. */
     @Test
     void hostRebootsWithoutNameService() throws Exception {
         net.agent(1);
@@ -106,7 +106,7 @@ class AddressIT extends OnHosts {
         net.awaitRoutes(2, "10.42.1.0/24 via 172.31.7.77 dev tunl0 onlink\n");
     }
 
-    /** The command of an agent whose only seed is seed.test; the file {@code names} resolves it. */
+    /** Returns the command of an agent whose only seed is seed.test. The file {@code names} serves as /etc/hosts. */
     private String[] knowing(Path names, int host) throws Exception {
         Path resolver = Files.writeString(
                 work.resolve("resolv.conf"), "nameserver 172.31.7.200\noptions timeout:1 attempts:1\n");
@@ -130,7 +130,10 @@ class AddressIT extends OnHosts {
         awaitStop(agent, "the node IP changed from 172.31.7.1 to 172.31.7.77; stopping");
     }
 
-    /** While eth0 has no address, the route to the seed uses eth1. Afterwards the seed could answer both addresses. */
+    /**
+     * While eth0 has no address, the route to the seed uses eth1. Once eth0 has its address, the seed can reach both
+     * addresses of the new host.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"10.42.1.0/24", "auto"})
     void newHostFollowsALateRouteToItsSeed(String subnet) throws Exception {
@@ -160,7 +163,7 @@ class AddressIT extends OnHosts {
 
     @Test
     void numericSeedsNeedNoNameService() throws Exception {
-        // No host has this address, and only name look-ups would send packets to it.
+        // No host has the address of this DNS server, and only DNS queries would be sent to the address.
         Path resolver = Files.writeString(work.resolve("resolv.conf"), "nameserver 172.31.7.200\n");
         for (int host = 1; host <= 3; host++) {
             String seeds = "172.31.7.1,172.31.7.2,172.31.7.3";
@@ -185,7 +188,7 @@ class AddressIT extends OnHosts {
             await().atMost(Netns.SOON)
                     .during(Duration.ofSeconds(6))
                     .untilAsserted(() -> assertThat(net.routes(1)).isEqualTo(net.routesTo(2, 3)));
-            // The kernel deletes and restores only the routes of the address itself.
+            // The kernel deletes and restores only the routes that belong to the address itself, and no mesh route.
             assertThat(watch.changes()).noneMatch(line -> line.contains("10.42."));
         }
     }

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
-/** Two hosts claim the same subnet; authorities and grants decide who may. */
+/** In these tests, two hosts claim the same subnet. Authorities and their grants decide which host may use it. */
 class ClaimIT extends OnHosts {
     private static final String STOLEN = """
             10.42.2.0/24 via 172.31.7.3 dev tunl0 onlink
@@ -31,7 +31,7 @@ class ClaimIT extends OnHosts {
                         .contains(line + "\n"));
     }
 
-    /** Signs a grant of the host for its own subnet; returns the flag for its agent. */
+    /** Signs a grant that allows the host its own subnet. Returns the flag that passes the grant to the agent. */
     private String grant(int host) throws IOException {
         String text = Netns.onlink(
                 "authority",
@@ -63,8 +63,9 @@ class ClaimIT extends OnHosts {
     }
 
     /**
-     * Hosts 1 and 2 have the same subnet, as if they had chosen it while disconnected. Host 2 has a note that must outlast its first run.
-     * Host 3 had that subnet too, and its agent was stopped during {@code onlink renumber}.
+     * Hosts 1 and 2 have the same subnet, as if they had chosen it while disconnected. Host 2 has a state file that
+     * records its use of access rules, and this record must survive the renumbering. Host 3 had the same subnet too,
+     * and its agent was stopped during {@code onlink renumber}.
      */
     @Test
     void automaticSubnetsDifferAfterRenumbering() throws Exception {

@@ -12,7 +12,7 @@ class CleanupIT extends OnHosts {
         super(2);
     }
 
-    /** The addresses of a link, one per line. */
+    /** Returns the IPv4 addresses of a link on host 1, one per line. */
     private String addresses(String link) {
         return net.ip(1, "-4 -o addr show dev " + link).replaceAll("(?m)^.* inet ([0-9./]+) .*$", "$1");
     }
@@ -60,7 +60,7 @@ class CleanupIT extends OnHosts {
         assertThat(net.ended(1, cleanup)).contains("removed: mybr0");
     }
 
-    /** Addresses, routes, kernel settings and packet filters of host 1. */
+    /** Returns the addresses, routes, kernel settings and packet filters of host 1 as text. */
     private String everything() throws Exception {
         StringBuilder all = new StringBuilder();
         for (String what : List.of("-4 addr", "-4 route show table all", "rule", "nexthop")) {
@@ -85,7 +85,7 @@ class CleanupIT extends OnHosts {
         net.agent(2);
         net.awaitLog(1, "ip route add 10.42.2.0/24");
         agent.destroyForcibly().waitFor();
-        // The second run must not record the changes of the first as the original state.
+        // The restarted agent must not record the changes of the killed agent as the host's original state.
         Process again = net.start(1, net.agentCommand(1, flags));
         await().atMost(Netns.SOON).until(() -> net.logged(1, "connected to the mesh") == 2);
         again.destroyForcibly().waitFor();
@@ -132,7 +132,7 @@ class CleanupIT extends OnHosts {
                 .startsWith("77: onlink: this process lacks CAP_NET_ADMIN; grant that capability");
     }
 
-    /** The agent exits with status 0, or systemd would restart it and the host would join again. */
+    /** The agent must exit with status 0. Otherwise systemd would restart the agent, and the host would join again. */
     @Test
     void leaveReportsWhatItCannotRemove() throws Exception {
         Process agent = net.agent(1);

@@ -12,7 +12,9 @@ import io.onlink.feature.guard.tc.TcGuard;
 import java.io.BufferedReader;
 import java.util.function.BiConsumer;
 
-/** Cases of {@link GuardOnIpip}: devices that change name, role or master while the tc guard is installed. */
+/**
+ * These test cases of {@link GuardOnIpip} change the name, role or master of a device while the tc guard is installed.
+ */
 final class DeviceChanges {
     private static final GuardTable TABLE = GuardOnIpip.table(0);
 

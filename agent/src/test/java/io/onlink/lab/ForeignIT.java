@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Invalid claims of peers, and routes of other programs. */
+/** These tests show how real agents treat invalid claims of peers, and routes of other programs. */
 @Tag("netns")
 @Timeout(600)
 class ForeignIT {
@@ -96,7 +96,7 @@ class ForeignIT {
         net.awaitStatus(1, "routes    1 of 2", "trouble   ip route add 10.42.2.0/24");
         assertThat(net.ip(1, "route show 10.42.2.0/24")).contains("dev eth0 proto static");
 
-        // Retries are rare by now, but the deletion of the route triggers a pass.
+        // The agent retries only rarely by now, but deleting the conflicting route triggers a reconciliation.
         await().atMost(Netns.SOON).until(() -> reconciles() > 6);
         net.ip(1, "route del 10.42.2.0/24 dev eth0");
         await().atMost(10, TimeUnit.SECONDS)
@@ -169,7 +169,10 @@ class ForeignIT {
         assertThat(after.hashCode()).isEqualTo(before);
     }
 
-    /** Adds 100,000 routes on host 1. On a busy machine, a single command for all of them would exceed its time limit. */
+    /**
+     * Adds 100,000 routes on host 1 in ten batches. On a busy machine, a single batch would exceed the time limit of a
+     * command.
+     */
     private void addForeignRoutes() throws IOException {
         for (int first = 20; first < 30; first++) {
             StringBuilder batch = new StringBuilder();

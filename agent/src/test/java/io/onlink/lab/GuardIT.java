@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The packet guard of real agents, with nftables. */
+/** These tests check the packet guard that real agents install in nftables. */
 class GuardIT extends OnHosts {
     GuardIT() {
         super(2);
@@ -53,7 +53,10 @@ class GuardIT extends OnHosts {
         assertThat(net.logged(1, "the packet guard; restored it")).isEqualTo(3);
     }
 
-    /** The kernel lists tables in the order of their creation. That is the order of the protections in each pass. */
+    /**
+     * The kernel lists tables in the order of their creation. The list therefore shows the order in which each
+     * reconciliation writes the access rules and the packet guard.
+     */
     @Test
     void accessRulesComeBeforeTheGuard() throws Exception {
         net.agent(1, "--access", "enforce");
@@ -89,7 +92,7 @@ class GuardIT extends OnHosts {
         assertThat(net.ended(2, "nft", "list tables")).contains("onlink-access");
     }
 
-    /** The guard's table without its counters. */
+    /** Returns the guard's nftables table on host 1 as text, with the values of its counters masked. */
     private String table() throws Exception {
         return net.ended(1, "nft", "list", "table", "ip", "onlink")
                 .replaceAll("packets [0-9]+ bytes [0-9]+", "packets N bytes N");

@@ -30,16 +30,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The packet guard on a kernel with ipip; the argument is tc or nftables. {@link TunnelGuardIT} runs it inside such a kernel. It prints
- * one line for each case; the exit status is 0 if all cases passed.
+ * This program tests the packet guard on a kernel with the ipip module. {@link TunnelGuardIT} runs the program inside
+ * such a kernel, with the argument "tc" or "nftables". The program prints one line for each test case, and exits with
+ * status 0 if all cases passed.
  */
 final class GuardOnIpip {
     private static final Prefix OWN = Prefix.parse("10.42.1.0/24");
 
-    /** Outer headers of one packet; without a guard the kernel removes one after the other. */
+    /** The deeply nested test packet has this many outer IP headers. Without a guard, the kernel removes them all. */
     private static final int HEADERS = 60;
 
-    /** VLAN tags of a packet, the outermost first. */
+    /** Each entry lists the VLAN tags of one test packet, with the outermost tag first. */
     private static final List<String> TAGS =
             List.of("802.1q", "802.1ad", "802.1q 802.1q", "802.1ad 802.1q", "802.1q 802.1ad 802.1q");
 
@@ -55,14 +56,14 @@ final class GuardOnIpip {
     public static void main(String[] args) throws Exception {
         GuardOnIpip scenario = new GuardOnIpip();
         scenario.hosts.make();
-        // The guard acts in the namespace of the thread that opens it.
+        // The guard acts in the network namespace of the thread that opens the guard.
         Wire.enter(scenario.hosts.of("a"));
         scenario.run(args[0].equals("nftables"));
         System.out.printf("%d passed, %d failed%n", scenario.cases - scenario.failed.size(), scenario.failed.size());
         System.exit(scenario.failed.isEmpty() ? 0 : 1);
     }
 
-    /** One case; the result is printed. */
+    /** A body runs one test case, and returns a result that is printed with the name of the case. */
     interface Body {
         Object run() throws Exception;
     }
@@ -97,7 +98,7 @@ final class GuardOnIpip {
         for (String host : List.of("a", "b", "c")) {
             hosts.tunnel(host);
         }
-        // Filters and tables of other programs, which must be unchanged when the guard is removed.
+        // These filters and tables stand for those of other programs. Removing the guard must leave them unchanged.
         hosts.on("a", "tc qdisc add dev eth1 clsact");
         hosts.on("a", "tc filter add dev eth1 ingress protocol ip pref 10 u32 match ip dport 9 0xffff action drop");
         hosts.on("a", "tc filter add dev eth1 egress protocol ip pref 5 u32 match ip dport 9 0xffff action ok");
@@ -135,7 +136,7 @@ final class GuardOnIpip {
         }
     }
 
-    /** The cases of both back ends; {@code more} runs while the guard is installed. */
+    /** Runs the test cases that tc and nftables share. The cases in {@code more} run while the guard is installed. */
     private void guarded(Guard guard, String before, Runnable more) {
         String backend = guard.backend();
         check(backend + ": the trial of the kernel leaves nothing and drops nothing", () -> {
@@ -170,13 +171,13 @@ final class GuardOnIpip {
         });
     }
 
-    /** The traffic control and nftables configuration of host a, without counters. */
+    /** Returns the tc and nftables configuration of host "a", without counters. */
     private String filters() {
         StringBuilder commands = new StringBuilder("qdisc show\nactions list action gact\n");
         for (String device : List.of("eth0", "eth1", "mybr0", "port-w", "lo", "tunl0")) {
             commands.append("filter show dev " + device + " ingress\nfilter show dev " + device + " egress\n");
         }
-        // One process for all: starting a process takes long in User-Mode Linux.
+        // One tc process runs all commands, because starting a process is slow in User-Mode Linux.
         return hosts.on("a", "nft list ruleset") + hosts.on("a", "tc -batch " + temporaryFile(commands.toString()));
     }
 
@@ -214,7 +215,7 @@ final class GuardOnIpip {
         return "let in the outer spoof alone; dropped " + counted;
     }
 
-    /** Waits until all packets sent before have been handled: they share one queue. */
+    /** Waits until host "a" has handled all earlier packets, by sending two marker packets through the same queue. */
     private void fence() throws Exception {
         for (String to : List.of("10.42.1.1", "10.42.1.2")) {
             byte[] packet = Packets.in("10.99.0.2", "10.99.0.1", Packets.udp("10.42.2.9", to, "fence " + to));
@@ -227,7 +228,7 @@ final class GuardOnIpip {
         hosts.remember(texts);
     }
 
-    /** Sends a packet in many headers and returns how many of them host a removed. */
+    /** Sends a packet with many nested IPIP headers, and returns a text that says how many host "a" has removed. */
     private String bomb(int headers, int most) throws Exception {
         fence();
         long start = hosts.decapsulated("a");
@@ -235,7 +236,7 @@ final class GuardOnIpip {
         byte[] middle = Packets.nested(headers - 1, "10.42.3.9", "10.99.0.1", inner);
         Wire.send(hosts.of("c"), "10.99.0.1", List.of(Packets.in("10.99.0.3", "10.99.0.1", middle)));
         fence();
-        // The fence itself takes two.
+        // The two marker packets of fence() account for two decapsulations.
         long cost = hosts.decapsulated("a") - start - 2;
         assertThat(cost).isBetween(most == headers ? headers : 0L, (long) most);
         return cost + " decapsulations";
@@ -291,7 +292,10 @@ final class GuardOnIpip {
         untag();
     }
 
-    /** Makes the stranger send to host a with tags of VLAN 0, which the kernel removes on arrival. */
+    /**
+     * Makes host "x", which is outside the mesh, send to host "a" with tags of VLAN 0. The kernel of host "a" removes
+     * such tags on arrival.
+     */
     private void tag(String tags) {
         String address = address("a");
         String below = "eth0";
@@ -310,12 +314,12 @@ final class GuardOnIpip {
         return hosts.on(host, "ip -br link show eth0").split(" +", 4)[2];
     }
 
-    /** Removes the tags again. */
+    /** Deletes the VLAN links of host "x", so that the host sends untagged packets again. */
     private void untag() {
         hosts.on("x", "ip link del tag0");
     }
 
-    /** Sends packets and checks that they are dropped and counted for that reason. */
+    /** Sends the packets, and checks that the guard drops them and counts the drop under the given reason. */
     private String dropped(TcGuard guard, DropReason reason, String from, List<byte[]> packets) throws Exception {
         hosts.forget();
         long start = guard.counts(false).dropped().get(reason);
@@ -387,7 +391,8 @@ final class GuardOnIpip {
 
     private void modules(TcGuard guard) {
         if (!Files.exists(Path.of("/sys/module/ipip/initstate"))) {
-            return; // ipip is built into this kernel
+            // This kernel has ipip built in, so there is no module to unload.
+            return;
         }
         check("repaired after the ipip module was unloaded and loaded again", () -> {
             hosts.on("a", "modprobe -d /run/modules -r ipip");

@@ -6,7 +6,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Sends streams of IPIP packets between hosts, as an ipip tunnel would, for hosts whose tunnel is a veth. */
+/**
+ * This class sends streams of IPIP packets between test hosts. The hosts cannot create such packets themselves, because
+ * a veth stands in for their tunnel.
+ */
 public final class Ipip implements AutoCloseable {
     private static final int BATCHES_A_SECOND = 4;
 
@@ -21,7 +24,7 @@ public final class Ipip implements AutoCloseable {
         this.net = net;
     }
 
-    /** Starts a stream between workloads of two hosts: that many packets, four times a second. */
+    /** Starts a stream between workloads of two hosts, which sends the given number of packets four times a second. */
     public void stream(int from, int to, int packets, int bytes) {
         byte[] inner = Packets.udp("10.42." + from + ".5", "10.42." + to + ".5", "x".repeat(bytes));
         String there = "172.31.7." + to;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An isolated host keeps its routes; the others remove their routes to it. */
+/** An isolated host keeps its routes, while the other hosts remove their routes to the isolated host. */
 @Tag("netns")
 @Timeout(600)
 class IsolationIT {
@@ -25,7 +25,8 @@ class IsolationIT {
                 net.agent(host, "--hold", "1s");
             }
             net.awaitMesh(1, 2, 3, 4);
-            // With so short a hold, an agent that starts slowly can lose its routes for a moment.
+            // With so short a hold time, the routes to an agent that starts slowly can vanish for a moment. The test
+            // therefore ignores the log up to this point.
             int before = net.log(1).length();
             net.cable(1, false);
             net.awaitRoutes(2, net.routesTo(3, 4));
@@ -44,7 +45,10 @@ class IsolationIT {
         }
     }
 
-    /** With one peer there is no majority: a fault of this host must not look like a silent peer. */
+    /**
+     * With a single peer, no majority shows which side has failed. A host must not mistake the failure of its own link
+     * for a silent peer.
+     */
     @Test
     void hostWithItsLinkDownKeepsItsRoutes() throws IOException {
         try (Netns net = new Netns(2, work)) {
@@ -53,7 +57,7 @@ class IsolationIT {
             net.awaitRoutes(1, net.routesTo(2));
             net.awaitRoutes(2, net.routesTo(1));
             net.ip(1, "link set eth0 down");
-            // When the peer, whose link is up, has removed its route, this host has had time to do the same.
+            // Once host 2, whose link is up, has removed its route, host 1 has had enough time to remove its own route.
             net.awaitRoutes(2, net.routesTo());
             await().atMost(Netns.SOON)
                     .during(Duration.ofSeconds(5))

@@ -7,15 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** {@code onlink init}, {@code invite} and {@code join} with real agents, on hosts without systemd. */
+/** These tests run {@code onlink init}, {@code invite} and {@code join} with real agents, on hosts without systemd. */
 class JoinIT extends OnHosts {
-    private static final String OVERLAY = "7 10.42.0.0/16 metric 4294967295\n"; // RTN_UNREACHABLE
+    /** This is the unreachable route for the overlay. {@code ip -N} prints RTN_UNREACHABLE as 7. */
+    private static final String OVERLAY = "7 10.42.0.0/16 metric 4294967295\n";
 
     JoinIT() {
         super(2);
     }
 
-    /** A command as a user types it, with what keeps apart two hosts that share a disk. */
+    /** Returns a command line as a user types it, plus the flags that give each test host its own files and name. */
     private String command(int host, String command) {
         String files = command.matches("invite|status|doctor")
                 ? ""
@@ -57,7 +58,8 @@ class JoinIT extends OnHosts {
         net.awaitRoutes(1, OVERLAY + net.routesTo(2));
         await().atMost(Netns.SOON)
                 .untilAsserted(() -> assertThat(net.onlink(2, "status")).contains("peer      h1  172.31.7.1"));
-        // With the same flags it waits for a packet, which needs real tunnels: see lab/scenarios/quickstart.
+        // A repeated join with the same flags would wait for a packet through the tunnel. That case needs real tunnels,
+        // so lab/scenarios/quickstart tests it.
         assertThat(shell(join + " --mtu 1400"))
                 .startsWith("78: onlink: this host already has settings")
                 .contains("mtu: ", ", not 1400");
@@ -104,7 +106,8 @@ class JoinIT extends OnHosts {
         assertThat(net.log(1)).contains("all hosts agree");
         assertThat(shell(command(1, "invite") + " | " + command(2, "join"))).startsWith("0: ");
 
-        // On a busy machine, an agent can be paused for so long that it uses the timer. Each attempt is like a reboot.
+        // On a busy machine, an agent can be paused for so long that it takes its subnet after a timeout, and not by
+        // the agreement of all hosts. The test therefore retries, and each attempt resembles a reboot.
         await().atMost(Netns.SOON.multipliedBy(2)).untilAsserted(() -> {
             Process agent = agent(2);
             await().atMost(Netns.SOON)

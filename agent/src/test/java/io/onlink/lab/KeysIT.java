@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Key files of real agents: reloading, secrecy and file permissions. */
+/** These tests check that real agents reload their key files, keep the keys secret, and heed file permissions. */
 class KeysIT extends OnHosts {
     KeysIT() {
         super(2);

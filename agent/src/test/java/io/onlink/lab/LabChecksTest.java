@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The checks that all tests and scenarios with real agents share. */
+/** These tests verify the checks that all tests and lab scenarios with real agents share. */
 class LabChecksTest {
     @TempDir
     private Path work;

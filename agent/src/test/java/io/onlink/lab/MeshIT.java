@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.core.state.PeerCacheFile;
 import org.junit.jupiter.api.Test;
 
-/** Real agents, each in a network namespace; the kernel's routing tables are checked. */
+/** These tests run each real agent in its own network namespace, and check the kernel's routing tables. */
 class MeshIT extends OnHosts {
     MeshIT() {
         super(3);
@@ -37,7 +37,7 @@ class MeshIT extends OnHosts {
 
     @Test
     void stoppedAgentKeepsRoutesUnlessToldToLeave() throws Exception {
-        // Longer than this test, so that no hold expires.
+        // The hold time is longer than this test, so that the routes to a silent peer never expire.
         Process stays = net.agent(1, "--hold", "1h");
         Process leaves = net.agent(2, "--on-stop", "leave");
         net.agent(3, "--hold", "1h");

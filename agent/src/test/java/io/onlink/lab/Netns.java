@@ -23,14 +23,15 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Hosts on one bridge, with real agents. Each host is a network namespace with eth0 172.31.7.N/24 and a veth named tunl0, which
- * accepts the same routes as an ipip tunnel. Closing fails if an agent has logged an unexpected stack trace.
+ * This class creates test hosts on one bridge, and runs real agents on them. Host N is a network namespace whose eth0
+ * has the address 172.31.7.N/24. Each host has a veth named tunl0, which accepts the same routes as an ipip tunnel.
+ * Closing the hosts fails if an agent has logged an unexpected stack trace.
  *
- * <p>The work directory is in memory until the hosts are closed. An agent does not wait for a slow disk, so a busy disk
- * would cost the tests state files and log lines. {@code FaultsIT} has the tests of full and hung disks.
+ * <p>The work directory is a tmpfs until the hosts are closed. An agent does not wait for a slow disk, so the tests
+ * would lose state files and log lines on a busy disk. {@code FaultsIT} tests full and hung disks.
  *
  * <p>An agent changes the kernel first, and its log, status and metrics later. So a test that has seen a change in one
- * of these places must wait for the change in the others.
+ * of these places must wait for the change in the other places.
  */
 public final class Netns implements AutoCloseable {
     public static final Duration SOON = Patience.LIMIT;
@@ -49,7 +50,9 @@ public final class Netns implements AutoCloseable {
     private final Map<String, String> environment = new HashMap<>();
     private final Map<Integer, List<String>> expectedTraces = new HashMap<>();
 
-    /** Creates hosts with a name prefix of this process, which can have one set of hosts at a time. */
+    /**
+     * Creates hosts whose names derive from the process id. A process can have only one such set of hosts at a time.
+     */
     Netns(int hosts, Path work) {
         this("ol" + ProcessHandle.current().pid() % 100_000, hosts, work);
     }
@@ -79,7 +82,7 @@ public final class Netns implements AutoCloseable {
         boolean kernelHasIpip = ip(1, "link show").contains(" tunl0@");
         for (int i = 1; i <= hosts; i++) {
             if (kernelHasIpip) {
-                // The module puts this link into every namespace, and it cannot be deleted.
+                // The ipip module puts its own tunl0 into every namespace, and that link cannot be deleted.
                 ip(i, "link set tunl0 name real0");
             }
             batch(
@@ -108,7 +111,7 @@ public final class Netns implements AutoCloseable {
         run(command.toArray(String[]::new));
     }
 
-    /** Connects the tunnels through a bridge, so that packets pass between all hosts. */
+    /** Connects the tunl0 links of all hosts to a bridge, so that overlay packets pass between the hosts. */
     void joinTunnels() {
         String bridge = tag + "-u";
         run("ip", "-n", bridge, "link", "add", "br1", "type", "bridge");
@@ -134,7 +137,10 @@ public final class Netns implements AutoCloseable {
         return run(command.toArray(String[]::new));
     }
 
-    /** The routes of Onlink on a host, as {@code ip route} prints them, without the unreachable routes for subnets of peers. */
+    /**
+     * Returns Onlink's routes on a host as {@code ip route} prints them. The result omits the unreachable routes for
+     * the subnets of peers.
+     */
     public String routes(int host) {
         return ip(host, "-N route show proto 114")
                 .replaceAll("(?m)^7 [0-9.]+/24 .*\n", "")
@@ -142,7 +148,7 @@ public final class Netns implements AutoCloseable {
                 .replaceAll(" +\n", "\n");
     }
 
-    /** The output of {@link #routes} for a host with routes to exactly these hosts. */
+    /** Returns the expected output of {@link #routes} for a host with routes to exactly the given hosts. */
     public String routesTo(int... others) {
         StringBuilder lines = new StringBuilder();
         for (int other : others) {
@@ -155,17 +161,17 @@ public final class Netns implements AutoCloseable {
         return lines.toString();
     }
 
-    /** The output of {@link #routes} for a host with routes to all of these except itself. */
+    /** Returns the expected output of {@link #routes} for a host with routes to all given hosts except itself. */
     String routesToOthers(int host, int... hosts) {
         return routesTo(IntStream.of(hosts).filter(other -> other != host).toArray());
     }
 
-    /** Starts an agent; every host is a seed. */
+    /** Starts an agent on the host, with every test host as a seed. */
     public Process agent(int host, String... more) throws IOException {
         return agentAs(host, "172.31.7." + host, "10.42." + host + ".0/24", more);
     }
 
-    /** Starts an agent with that node IP and subnet. */
+    /** Starts an agent on the host with the given node IP and subnet, and with every test host as a seed. */
     public Process agentAs(int host, String nodeIp, String subnet, String... more) throws IOException {
         List<String> flags = new ArrayList<>(List.of("--node-ip", nodeIp, "--subnet", subnet));
         StringBuilder seeds = new StringBuilder("172.31.7.1:5114");
@@ -177,7 +183,7 @@ public final class Netns implements AutoCloseable {
         return start(host, agentCommand(host, flags.toArray(String[]::new)));
     }
 
-    /** The command that starts a host's agent, with the host's name and directories. */
+    /** Returns the command that starts a host's agent, with the host's name and directories. */
     public String[] agentCommand(int host, String... flags) {
         String dir = dir(host).toString();
         List<String> command = new ArrayList<>(List.of(LAUNCHER, "agent", "--node-name", "h" + host));
@@ -189,7 +195,7 @@ public final class Netns implements AutoCloseable {
         return command.toArray(String[]::new);
     }
 
-    /** Starts a command on a host; its output goes to the host's log. */
+    /** Starts a command on a host, and appends the command's output to the host's log. */
     public Process start(int host, String... command) throws IOException {
         Files.createDirectories(dir(host));
         ProcessBuilder builder = Commands.builder(on(host, command))
@@ -202,11 +208,11 @@ public final class Netns implements AutoCloseable {
         return process;
     }
 
-    /** The command that runs a class of the test sources. */
+    /** Returns the command that runs a class of the test sources in a new JVM. */
     public static String[] java(Class<?> main, String... arguments) {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-Xmx64m"));
-        // These options make the start faster, which matters in User-Mode Linux.
+        // These options make the JVM start faster, which matters in User-Mode Linux.
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djnr.ffi.asm.enabled=false"));
         command.addAll(List.of("-Djdk.lang.Process.launchMechanism=VFORK", "-cp", classPath, main.getName()));
         command.addAll(List.of(arguments));
@@ -225,8 +231,8 @@ public final class Netns implements AutoCloseable {
     }
 
     /**
-     * Runs a command on a host; returns {@code STATUS: OUTPUT}, without the dates and levels of log lines, and without
-     * warnings about a slow machine.
+     * Runs a command on a host, and returns {@code STATUS: OUTPUT}. The output omits the dates and levels of log lines,
+     * and the warnings about a slow machine.
      */
     public String ended(int host, String... command) throws IOException {
         Files.createDirectories(dir(host));
@@ -235,7 +241,7 @@ public final class Netns implements AutoCloseable {
         return SlowMachine.withoutOwnDelays(ended).replaceAll("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+ (ERROR|WARN|INFO) +", "");
     }
 
-    /** Waits until a host has exactly these routes of Onlink; a failure contains the agent's log. */
+    /** Waits until Onlink's routes on a host equal the expected text. A failure message includes the agent's log. */
     public void awaitRoutes(int host, String expected) {
         await().atMost(SOON)
                 .pollInterval(Duration.ofMillis(50))
@@ -244,14 +250,14 @@ public final class Netns implements AutoCloseable {
                         .isEqualTo(expected));
     }
 
-    /** Waits until each of these hosts has routes to the others, and no more. */
+    /** Waits until each given host has routes to exactly the other given hosts. */
     void awaitMesh(int... hosts) {
         for (int host : hosts) {
             awaitRoutes(host, routesToOthers(host, hosts));
         }
     }
 
-    /** Starts agents on these hosts and waits until they have routes to each other. */
+    /** Starts agents on the given hosts, and waits until the hosts have routes to each other. */
     Process[] mesh(int... hosts) throws IOException {
         Process[] started = new Process[hosts.length];
         for (int i = 0; i < hosts.length; i++) {
@@ -266,23 +272,23 @@ public final class Netns implements AutoCloseable {
         await().atMost(SOON).untilAsserted(() -> assertThat(log(host)).contains(text));
     }
 
-    /** Waits until the log of a host's agent contains the text at least that often. */
+    /** Waits until the log of a host's agent contains the text at least the given number of times. */
     void awaitLog(int host, String text, int times) {
         await().untilAsserted(
                         () -> assertThat(logged(host, text)).as(() -> log(host)).isGreaterThanOrEqualTo(times));
     }
 
-    /** Waits until a host's agent answers, and its status contains all these texts. */
+    /** Waits until a host's agent answers with a status that contains all given texts. */
     void awaitStatus(int host, String... texts) {
         await().untilAsserted(() -> assertThat(onlink(host, "status")).contains(texts));
     }
 
-    /** Waits until the metrics of a host's agent contain all these texts. */
+    /** Waits until the metrics of a host's agent contain all given texts. */
     void awaitMetrics(int host, String... texts) {
         await().untilAsserted(() -> assertThat(metrics(host)).contains(texts));
     }
 
-    /** Waits for the end of an agent, and checks its exit status. */
+    /** Waits until an agent exits, and checks its exit status. */
     public static void awaitEnd(Process agent, int status) throws InterruptedException {
         assertThat(agent.waitFor(Patience.SECONDS, TimeUnit.SECONDS))
                 .as("the agent has ended")
@@ -295,7 +301,7 @@ public final class Netns implements AutoCloseable {
         return log(host).split(Pattern.quote(text), -1).length - 1;
     }
 
-    /** The page {@code /metrics} of a host's agent. */
+    /** Returns the HTTP response of a host's agent to {@code GET /metrics}. */
     public String metrics(int host) {
         return run(
                 "nsenter",
@@ -306,7 +312,10 @@ public final class Netns implements AutoCloseable {
                         + "Connection: close\\r\\n\\r\\n' >&3; cat <&3");
     }
 
-    /** Runs a client command for a host. Status and paths come from the control socket, which needs no JVM. */
+    /**
+     * Runs an {@code onlink} command for a host, and returns its output. For "status" and "paths", curl asks the
+     * control socket directly, which saves the start of a JVM.
+     */
     public String onlink(int host, String command) {
         if (command.equals("status") || command.equals("paths")) {
             String socket = dir(host).resolve("onlink.sock").toString();
@@ -323,21 +332,21 @@ public final class Netns implements AutoCloseable {
                 dir(host).toString());
     }
 
-    /** Runs the launcher outside of all hosts and returns its output. */
+    /** Runs an {@code onlink} command outside of all test hosts, and returns its output. */
     static String onlink(String... words) {
         List<String> command = new ArrayList<>(List.of(LAUNCHER));
         command.addAll(List.of(words));
         return run(command.toArray(String[]::new));
     }
 
-    /** Connects a host to the bridge or disconnects it; its own link stays up. */
+    /** Connects a host to the bridge, or disconnects the host. The host's own link stays up. */
     void cable(int host, boolean plugged) {
         List<String> command = new ArrayList<>(List.of("ip", "-n", tag + "-u", "link", "set", "p" + host));
         command.addAll(plugged ? List.of("master", "br0") : List.of("nomaster"));
         run(command.toArray(String[]::new));
     }
 
-    /** The key file of all hosts. */
+    /** Returns the path of the mesh key file that all hosts share. */
     public Path key() {
         return work.resolve("key");
     }
@@ -363,20 +372,20 @@ public final class Netns implements AutoCloseable {
         }
     }
 
-    /** Runs a command for at most two minutes and returns its standard output; fails if the command fails. */
+    /** Runs a command for at most two minutes, and returns its standard output. Fails if the command fails. */
     public static String run(String... command) {
         Commands.Result result = Commands.run(Commands.builder(command), "", COMMAND_LIMIT);
         assertThat(result.status()).as("%s: %s", List.of(command), result).isZero();
         return result.output();
     }
 
-    /** Runs a command for at most two minutes and returns {@code STATUS: OUTPUT}, with its errors. */
+    /** Runs a command for at most two minutes, and returns {@code STATUS: OUTPUT}, including standard error. */
     static String ended(String... command) {
         Commands.Result result = Commands.run(Commands.builder(command).redirectErrorStream(true), "", COMMAND_LIMIT);
         return result.status() + ": " + result.output();
     }
 
-    /** Allows a host's agent to log stack traces that contain the text, or whose log line does. */
+    /** Allows a host's agent to log a stack trace if the trace or its log line contains the text. */
     public void expectStackTrace(int host, String text) {
         expectedTraces.computeIfAbsent(host, unused -> new ArrayList<>()).add(text);
     }
@@ -385,7 +394,10 @@ public final class Netns implements AutoCloseable {
         return StackTraces.unexpected(log, expectedTraces.getOrDefault(host, List.of()));
     }
 
-    /** Kills all started processes and waits until they have ended; fails if one has logged an unexpected stack trace. */
+    /**
+     * Kills all started processes, and waits until they have exited. Fails if any process has logged an unexpected
+     * stack trace.
+     */
     void stopAgents() {
         agents.forEach(Process::destroyForcibly);
         agents.forEach(agent ->

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Agents from the archive without Java, on this JDK and on those in the system property {@code onlink.test.java.homes},
- * separated by colons.
+ * This test runs agents from the release archive that bundles no Java. The agents run on the current JDK, and on each
+ * JDK in the colon-separated system property {@code onlink.test.java.homes}.
  */
 @Tag("netns")
 @Timeout(600)
@@ -53,7 +53,7 @@ class OtherJavaIT {
             await().until(() -> net.onlink(1, "paths").endsWith(": ok\n"));
             net.onlink(1, "leave");
             Netns.awaitEnd(agent, 0);
-            // A warning of the JVM has no date and level, or not in this form.
+            // The pattern also catches warnings of the JVM, which lack the date and level format of the agent's log.
             String log = SlowMachine.withoutAnyDelays(net.log(1));
             assertThat(log.lines().skip(1).filter(line -> !line.contains("tunl0 is of kind veth")))
                     .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.* INFO  .*"));

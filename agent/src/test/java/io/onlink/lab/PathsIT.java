@@ -8,9 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Verdicts of real agents on the paths between them. The tunnels are connected through a bridge. */
+/** These tests check how real agents judge the tunnel paths to each other. A bridge connects the tunnel links. */
 class PathsIT extends OnHosts {
-    /** An idle host needs at most 15 s; ProberTest and OutageTest check that in virtual time. */
+    /** An idle host needs at most 15 s to judge a path. ProberTest and OutageTest check that bound in virtual time. */
     private static final Duration WITHIN = Duration.ofSeconds(60);
 
     PathsIT() {
@@ -66,7 +66,7 @@ class PathsIT extends OnHosts {
         awaitVerdict(2, 1, "ok", WITHIN);
     }
 
-    /** The tunnel is a veth here, so the test sends the outer packet that the guard must see. */
+    /** A veth stands in for the tunnel here, so the test itself sends the IPIP packet that the guard must see. */
     @Test
     void wrongOuterSourceIsReported() throws Exception {
         net.joinTunnels();

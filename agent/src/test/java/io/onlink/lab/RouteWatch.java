@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Records the route changes on hosts 1 to N with {@code ip monitor route}. */
+/** This class records the route changes on hosts 1 to N with {@code ip monitor route}. */
 final class RouteWatch implements AutoCloseable {
     private static final String MARK = "192.0.2.";
 
@@ -20,14 +20,14 @@ final class RouteWatch implements AutoCloseable {
     private final List<Process> monitors = new ArrayList<>();
     private int marks;
 
-    /** Returns when every monitor is ready. */
+    /** Starts a route monitor on each host, and returns when every monitor is ready. */
     RouteWatch(Netns net, int hosts) throws IOException {
         this.net = net;
         this.hosts = hosts;
         for (int host = 1; host <= hosts; host++) {
             Files.deleteIfExists(output(host));
             monitors.add(new ProcessBuilder("ip", "netns", "exec", net.ns(host), "ip", "-4", "-N", "monitor", "route")
-                    // ip prints an error when another test creates or deletes a namespace.
+                    // The ip command prints an error when another test creates or deletes a namespace.
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .redirectOutput(output(host).toFile())
                     .start());
@@ -39,7 +39,10 @@ final class RouteWatch implements AutoCloseable {
         return net.dir(host).resolve("monitor");
     }
 
-    /** Changes a test route on each host until its monitor prints it; then it has printed all earlier changes. */
+    /**
+     * Adds and deletes a marker route on each host until the host's monitor prints the route. The monitor has then
+     * printed all earlier changes too.
+     */
     private void mark() {
         marks++;
         String mark = MARK + marks;
@@ -53,7 +56,7 @@ final class RouteWatch implements AutoCloseable {
         }
     }
 
-    /** All changes so far, each with its host: {@code h3: Deleted 10.42.1.0/24 via ...}. */
+    /** Returns all route changes so far, each with its host, as in {@code h3: Deleted 10.42.1.0/24 via ...}. */
     List<String> changes() throws IOException {
         mark();
         List<String> changes = new ArrayList<>();

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A larger mesh follows changes of one node without deleting other routes. */
+/** These tests check that a mesh of six hosts follows the changes of one node without deleting other routes. */
 @Timeout(900)
 class SixNodesIT extends OnHosts {
     private static final int N = 6;
 
-    /** Repairs must not depend on the periodic resync. */
+    /** These flags delay the periodic resync beyond the test, so that only an event can trigger a repair. */
     private static final String[] BY_EVENT = {"--resync", "1h"};
 
     private final Process[] agents = new Process[N + 1];
@@ -51,7 +51,7 @@ class SixNodesIT extends OnHosts {
                     net.routesTo(IntStream.rangeClosed(1, 4)
                                     .filter(h -> h != here)
                                     .toArray()) + "10.42.5.0/24 via 172.31.7.55 dev tunl0 onlink\n");
-            // The new route is added before the old one is deleted.
+            // The agent adds the new route before it deletes the old route.
             assertThat(deletions(host)).containsExactly("Deleted 10.42.5.0/24");
             assertThat(Files.readString(file(host)).lines().filter(line -> line.contains("10.42.5.0/24")))
                     .first()
@@ -138,7 +138,10 @@ class SixNodesIT extends OnHosts {
         return work.resolve("monitor" + host);
     }
 
-    /** Changes a new test route until the monitor prints it. The monitor then runs, and has printed all changes. */
+    /**
+     * Adds and deletes a new marker route until the host's route monitor prints the route. The monitor is then known to
+     * be running, and has printed all earlier changes.
+     */
     private void awaitMonitor(int host) {
         marks++;
         String mark = "192.0.2." + marks + " dev eth0";
@@ -149,7 +152,7 @@ class SixNodesIT extends OnHosts {
         });
     }
 
-    /** The routes of Onlink that were deleted so far. */
+    /** Returns the deletions of Onlink's routes that the host's route monitor has seen so far. */
     private List<String> deletions(int host) {
         awaitMonitor(host);
         try {

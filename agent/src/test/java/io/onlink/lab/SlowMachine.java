@@ -4,15 +4,21 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The warnings that a correct agent logs on a busy machine. A test that forbids warnings must allow these. */
+/**
+ * This class lists the warnings that a correct agent logs on a busy machine. A test that forbids warnings must allow
+ * the listed warnings.
+ */
 final class SlowMachine {
-    /** The agent's own disk or threads are late. */
+    /** These warnings say that the agent's own disk or threads are slow. */
     private static final List<String> OWN = List.of(
             "a write to the state directory takes more than a second",
             "cannot write to \\S+ within 2 s before stopping",
             "could not announce to every peer within 1 s");
 
-    /** A peer answers late. A broken agent causes these warnings too, so the test must see the peer answer. */
+    /**
+     * These warnings say that a peer answers late. A broken agent causes the same warnings, so a test that allows them
+     * must also check that the peer answers.
+     */
     private static final List<String> OF_PEERS = List.of(
             "no answer from 172\\.31\\.7\\.\\d+:5114",
             "h\\d+: its agent is silent",
@@ -30,12 +36,12 @@ final class SlowMachine {
         return Pattern.compile("\\d{4}-\\S+ WARN  " + any + ".*\n");
     }
 
-    /** Removes the warnings that say that the agent itself is slow from a log. */
+    /** Returns the log without the warnings that the agent itself is slow. */
     static String withoutOwnDelays(String log) {
         return OWN_LINE.matcher(log).replaceAll("");
     }
 
-    /** Removes the warnings that say that the agent or one of its peers is slow from a log. */
+    /** Returns the log without the warnings that the agent or one of its peers is slow. */
     static String withoutAnyDelays(String log) {
         return PEER_LINE.matcher(withoutOwnDelays(log)).replaceAll("");
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each reason why an agent does not start is one log line and an exit status. */
+/** An agent that cannot start must report the reason with one log line and an exit status. */
 class StartIT extends OnHosts {
     private static final String[] GOOD = {"--node-ip", "172.31.7.1", "--subnet", "10.42.1.0/24"};
     private static final String LIMITED = "setpriv --bounding-set -net_admin --inh-caps -net_admin ";
@@ -25,7 +25,7 @@ class StartIT extends OnHosts {
         super(1);
     }
 
-    /** Runs an agent that ends by itself; returns status and output, without the log of its set-up. */
+    /** Runs an agent that exits by itself. Returns its exit status and output, without the routine start-up lines. */
     private String ended(String prefix, String... flags) throws Exception {
         return endedCommand(prefix + String.join(" ", net.agentCommand(1, flags)));
     }
@@ -55,7 +55,7 @@ class StartIT extends OnHosts {
 
     @Test
     void otherUserCannotUseTheRunDirectory(@TempDir Path installed) throws Exception {
-        // The checkout may be in a home directory that only root can enter.
+        // The test copies the installation, because the checkout may be in a directory that only root can enter.
         Netns.run("cp", "-aT", System.getProperty("onlink.home"), installed.toString());
         Netns.run("chmod", "-R", "a+rX", installed.toString());
         Files.createDirectories(net.dir(1));
@@ -72,7 +72,7 @@ class StartIT extends OnHosts {
     void missingIpipModuleIsReported() throws Exception {
         net.ip(1, "link del tunl0");
         if (net.ip(1, "link show").contains(" real0@")) {
-            // This kernel has the module. Its own link, which Netns has renamed, prevents a second one.
+            // This kernel has the ipip module. The module's own link, which Netns has renamed, prevents a second link.
             assertThat(ended("", GOOD)).startsWith("69: cannot create the tunnel: ip link add tunl0 type ipip: EEXIST");
             return;
         }
@@ -113,7 +113,7 @@ class StartIT extends OnHosts {
         assertThat(net.logged(1, "WARN  " + trouble)).as("logged once").isOne();
     }
 
-    /** {@code systemctl stop onlink} deletes the directory of an agent that was started by hand. */
+    /** {@code systemctl stop onlink} deletes the runtime directory even if the agent was started by hand. */
     @Test
     void deletedRunDirectoryIsRestored() throws Exception {
         Path run = work.resolve("run");
@@ -159,12 +159,12 @@ class StartIT extends OnHosts {
                                 + " outside it, and offer that network with the setting lan\n");
     }
 
-    /** Valid settings, without the packet guard. */
+    /** Returns valid flags for an agent with the packet guard turned off. */
     private static String[] withoutGuard() {
         return Stream.concat(Stream.of(GOOD), Stream.of("--guard", "off")).toArray(String[]::new);
     }
 
-    /** Valid settings, without a key file. */
+    /** Returns valid flags for an agent that runs without a key file. */
     private static String[] insecure() {
         return Stream.concat(Stream.of(GOOD), Stream.of("--insecure")).toArray(String[]::new);
     }

@@ -33,13 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Sends twenty kinds of packets to host A. Hosts A, B and C form a mesh; host X does not belong to it.
+ * These tests send twenty kinds of packets to the packet guard of host A. Hosts A, B and C form a mesh, and host X is
+ * outside the mesh.
  *
- * <p>A is 10.99.0.1 with subnet 10.42.1.0/24 and a LAN 192.168.50.0/24, B is 10.99.0.2 with 10.42.2.0/24, C is
- * 10.99.0.3 with 10.42.3.0/24.
+ * <p>Host A is 10.99.0.1, with the subnet 10.42.1.0/24 and the LAN 192.168.50.0/24. Host B is 10.99.0.2 with
+ * 10.42.2.0/24, and host C is 10.99.0.3 with 10.42.3.0/24.
  *
- * <p>The packets pass the real nf_tables of this kernel. A raw socket replaces the ipip module: it removes the outer
- * header of accepted packets and sends the rest through a veth named tunl0.
+ * <p>The packets pass the real nf_tables of the running kernel. A raw socket replaces the ipip module: the socket takes
+ * the accepted packets, and the test sends their inner packets through a veth named tunl0.
  */
 @Tag("netns")
 class GuardMatrixTest {
@@ -54,7 +55,7 @@ class GuardMatrixTest {
     private static void inside(Body body) throws Exception {
         Namespace.inside(() -> {
             if (Namespace.run("ip link show").contains(" tunl0@")) {
-                // The ipip module puts this link into every namespace.
+                // The ipip module puts its own tunl0 into every namespace.
                 Namespace.run("ip link set tunl0 name real0");
             }
             Namespace.run("ip link add tunl0 type veth peer name wire");
@@ -63,7 +64,7 @@ class GuardMatrixTest {
             Namespace.run("ip link set wire up");
             Namespace.run("ip link set tunl0 up");
             Namespace.run("ip route add 10.99.0.0/24 dev tunl1");
-            // Counts the packets that the guard accepts from the tunnel.
+            // This table counts the packets that the guard accepts from the tunnel.
             Namespace.feed("nft -f -", """
                     table ip behind {
                       counter in { }
@@ -102,7 +103,10 @@ class GuardMatrixTest {
                 .sum();
     }
 
-    /** Whether the packet passes the guard before and after decapsulation. {@code pieces} are its fragments. */
+    /**
+     * Returns whether a packet passes the guard both before and after decapsulation. {@code pieces} are the fragments
+     * of the packet.
+     */
     private static boolean letIn(NftGuard guard, Packets packets, byte[]... pieces) throws Exception {
         long before = dropped(guard);
         Arrays.stream(pieces).forEach(packets::send);
@@ -286,7 +290,10 @@ class GuardMatrixTest {
         });
     }
 
-    /** Some versions of nft convert a value in the rule for dropped sources when they load it. */
+    /**
+     * When some versions of nft load a saved ruleset, they convert a value in the rule that records the sources of
+     * dropped packets. The guard must still list those sources correctly.
+     */
     @Test
     void loadedGuardListsDroppedSources() throws Exception {
         inside((guard, packets) -> {
@@ -377,7 +384,7 @@ class GuardMatrixTest {
         });
     }
 
-    /** Waits until the guard has counted that many packets from B. */
+    /** Waits until the guard has counted exactly the given number of packets from host B. */
     private static void awaitReceived(NftGuard guard, long packets) {
         await().untilAsserted(() -> assertThat(guard.counts(true).peers())
                 .extractingByKey(Ipv4.parse(B))

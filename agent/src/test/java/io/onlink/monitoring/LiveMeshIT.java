@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Six agents and a Prometheus in network namespaces. Each fault fires its alert and no other, and every panel of the
- * dashboards has data.
+ * This test runs six agents and a Prometheus server in network namespaces. Each fault must fire its own alert and no
+ * other alert, and every panel of the dashboards must have data.
  *
- * <p>The hosts' tunnel links are connected by a bridge, which replaces IPIP.
+ * <p>A bridge connects the hosts' tunnel links, and so stands in for IPIP.
  */
 @Tag("netns")
 @Timeout(900)
@@ -38,7 +38,7 @@ class LiveMeshIT {
     private static final int WATCHER = AGENTS + 1;
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** A mesh of six has 30 pairs, and a panel a few series for each. */
+    /** A query may return this many series. Six hosts form 30 directed pairs, and a panel has a few series per pair. */
     private static final int MOST_SERIES = 100;
 
     private static final Pattern LABEL_VALUES = Pattern.compile("label_values\\((.*), (\\w+)\\)");
@@ -71,7 +71,7 @@ class LiveMeshIT {
         net.close();
     }
 
-    /** Connects the tunnel links of all hosts. */
+    /** Connects the tunnel links of all agents' hosts to one bridge. */
     private void plugTunnels() {
         String underlay = tag + "-u";
         Netns.run("ip", "-n", underlay, "link", "add", "br1", "type", "bridge");
@@ -86,7 +86,10 @@ class LiveMeshIT {
         agents[host] = net.agent(host, "--http", Prometheus.address(host));
     }
 
-    /** Before that, alerts would rightly report agents that are absent, or that overload this machine while they start together. */
+    /**
+     * Waits until the agents of the given hosts have routes to each other. Any earlier scrape would rightly raise
+     * alerts about agents that are absent, or that overload the machine while they start together.
+     */
     private void awaitStarted(int... hosts) {
         for (int host : hosts) {
             String page = "http://" + Prometheus.address(host) + "/metrics";
@@ -112,7 +115,6 @@ class LiveMeshIT {
                         .isEqualTo(expected));
     }
 
-    /** Waits until the alert fires. */
     private void awaitFiring(String alert) {
         await().atMost(SOON)
                 .pollInterval(Duration.ofMillis(300))
@@ -130,12 +132,12 @@ class LiveMeshIT {
         metricsPassPromtool();
         runbookCommandsWork();
 
-        // A host joins and leaves: no alert.
+        // A host that joins and leaves must fire no alert.
         start(6);
         awaitStarted(1, 2, 3, 4, 5, 6);
         prometheus.scrape(1, 2, 3, 4, 5, 6);
         awaitWhole(6);
-        // Removed from the targets first, or it would count as down.
+        // Host 6 is removed from the scrape targets first, because Prometheus would otherwise report it as down.
         prometheus.scrape(1, 2, 3, 4, 5);
         awaitNumber("count(up)", 5);
         net.onlink(6, "leave");
@@ -151,14 +153,14 @@ class LiveMeshIT {
         awaitFiring("OnlinkRouteDrift h1");
         assertFiredSoFar("OnlinkRouteDrift h1");
 
-        // Another program's route is in the place of ours.
+        // Another program replaces one of Onlink's routes.
         net.ip(2, "route replace 10.42.3.0/24 dev eth0 proto static");
         awaitFiring("OnlinkRouteConflict h2");
         net.ip(2, "route del 10.42.3.0/24 dev eth0 proto static");
         net.awaitRoutes(2, net.routesTo(1, 3, 4, 5));
         assertFiredSoFar("OnlinkRouteConflict h2", "OnlinkRouteDrift h1");
 
-        // Protocol 4 is dropped on one path in both directions; gossip passes.
+        // IP protocol 4 (IPIP) is dropped between two hosts in both directions, while gossip still passes.
         awaitNumber("sum(onlink_peer_verdict{verdict=\"ok\"})", 20);
         dropTunnelled(3, 4);
         dropTunnelled(4, 3);
@@ -173,7 +175,7 @@ class LiveMeshIT {
                 "OnlinkRouteConflict h2",
                 "OnlinkRouteDrift h1");
 
-        // Protocol 4 is dropped in one direction, until the end of the test.
+        // IP protocol 4 (IPIP) is dropped in one direction, until the end of the test.
         dropTunnelled(2, 1);
         awaitFiring("OnlinkPathOneWay h1 h2");
         awaitFiring("OnlinkPathOneWay h2 h1");
@@ -213,7 +215,8 @@ class LiveMeshIT {
     }
 
     /**
-     * Disconnects h5. It keeps its routes, the others remove theirs to it, and only the alert about its agent fires.
+     * Disconnects host 5, and later reconnects it. Host 5 must keep its routes, and the other hosts must remove their
+     * routes to host 5. Only the alert about the agent of host 5 may fire.
      */
     private void isolateHost5() throws IOException {
         Set<String> before = prometheus.fired();
@@ -231,7 +234,8 @@ class LiveMeshIT {
         before.add("OnlinkAgentDown h5");
         assertThat(prometheus.fired()).isEqualTo(before);
 
-        // Not scraped for now: a minute of the rules takes two seconds here, less than the mesh needs to reconnect.
+        // Host 5 is not scraped while it reconnects. A minute in the alert rules is shortened to two seconds here,
+        // which is less than the mesh needs to reconnect.
         prometheus.scrape(1, 2, 3, 4);
         cable(5, true);
         awaitGuarded(5, 0);
@@ -254,7 +258,7 @@ class LiveMeshIT {
         Netns.run("ip", "-n", underlay, "link", "set", "p" + host, plugged ? "up" : "down");
     }
 
-    /** Waits until the host keeps the routes of this many lost peers. */
+    /** Waits until the host reports that it keeps the routes of the given number of unreachable peers. */
     private void awaitGuarded(int host, int peers) {
         String socket = net.dir(host).resolve("onlink.sock").toString();
         await().atMost(SOON)
@@ -264,7 +268,10 @@ class LiveMeshIT {
                                 .containsPattern("(?m)^onlink_members_guarded " + peers + "(\\.0)?$"));
     }
 
-    /** Drops all tunnel packets of the peer where the host's firewall checks do not look, as a router on the way would. */
+    /**
+     * Drops all tunnel packets from the peer, as a router on the path would. The rule is in the ingress hook, which the
+     * agent's firewall checks do not inspect.
+     */
     private void dropTunnelled(int host, int peer) {
         nft(host, "add table netdev fault");
         nft(host, "add chain netdev fault in { type filter hook ingress device tunl0 priority 0; }");
@@ -279,9 +286,7 @@ class LiveMeshIT {
         Netns.run("ip", "netns", "exec", net.ns(host), "nft", command);
     }
 
-    /**
-     * Creates traffic for the panels: pings through the tunnels, and IPIP packets for the guard's counters.
-     */
+    /** Creates traffic for the dashboards: pings through the tunnels, and IPIP packets for the guard's counters. */
     private void traffic() throws IOException {
         for (int host = 1; host <= 4; host++) {
             String interval = "0.0" + 2 * host;
@@ -301,7 +306,7 @@ class LiveMeshIT {
         assertThat(Tool.promtool(work, scrape, "check", "metrics")).isEmpty();
     }
 
-    /** The agents listen on their node IPs only, so runbook commands must use the socket. */
+    /** The agents serve HTTP over TCP only on their node IPs, so the runbooks' commands must use the Unix socket. */
     private void runbookCommandsWork() {
         Set<String> asked = AlertRulesTest.runbooks().stream()
                 .flatMap(runbook -> AlertRulesTest.commands(runbook).stream())
@@ -328,7 +333,10 @@ class LiveMeshIT {
         }
     }
 
-    /** A panel may be empty only if it explains what that means. A query that hides zeros stands beside a total. */
+    /**
+     * Checks that each dashboard query returns data. A panel may be empty only if it explains what an empty result
+     * means. A query that hides zeros may be empty too, because its panel also shows a total.
+     */
     private void everyExpressionHasAnAnswer() {
         Set<String> empty = new TreeSet<>();
         int lived = (int) prometheus.number("time() - min(process_start_time_seconds)");

@@ -157,7 +157,7 @@ class HttpServerTest {
         try (RawClient leaving = RawClient.unix(unix)) {
             leaving.send(more("GET /v1/status") + more("POST /v1/leave"));
             leaving.readUntil("all is well\n");
-            // When this answer arrives, the server has also read the second request of the other connection.
+            // When a second client has its answer, the server has also read the pipelined request to leave.
             overUnix(last("GET /v1/status"));
             leave.complete(Response.text(200, "4 routes withdrawn"));
             server.close();
@@ -226,7 +226,7 @@ class HttpServerTest {
     void headersCanArriveInPieces() throws IOException {
         try (RawClient raw = RawClient.tcp(tcp)) {
             raw.send("GET /metrics HTTP/1.1\r\nHost: a\r\nCookie: " + "a".repeat(5000) + "\r\nAccept: x");
-            // When another client has its answer, the server has read these bytes.
+            // When a second client has its answer, the server has also read the partial request above.
             overTcp(last("GET /healthz"));
             raw.send("y\r\nConnection: cl");
             overTcp(last("GET /healthz"));
@@ -329,12 +329,12 @@ class HttpServerTest {
         assertThatIllegalArgumentException().isThrownBy(() -> Response.text(99, "a"));
     }
 
-    /** A request that keeps the connection open. */
+    /** Returns an HTTP request that keeps the connection open. */
     private static String more(String line) {
         return line + " HTTP/1.1\r\nHost: a\r\n\r\n";
     }
 
-    /** A request that closes the connection. */
+    /** Returns an HTTP request that asks the server to close the connection. */
     private static String last(String line) {
         return line + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
     }

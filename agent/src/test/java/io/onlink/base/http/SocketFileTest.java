@@ -150,7 +150,7 @@ class SocketFileTest {
         }
     }
 
-    /** Leaves a socket file, as a killed agent does. */
+    /** Leaves a socket file without a listener behind, as a killed agent does. */
     private static void createStale(Path path) throws IOException {
         try (ServerSocketChannel killed = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             killed.bind(UnixDomainSocketAddress.of(path));
@@ -165,7 +165,10 @@ class SocketFileTest {
         }
     }
 
-    /** The budget has 100 steps at once, and then 50 a second. Each request takes at least three. */
+    /**
+     * The rate limit allows a burst of 100 processing steps, and then 50 steps a second. Each request takes at least
+     * three steps.
+     */
     @Test
     void socketForAllUsersIsThrottled() throws IOException {
         Path path = dir.resolve("users.sock");

@@ -23,7 +23,7 @@ class LoggingTest {
     private final CountDownLatch writing = new CountDownLatch(1);
     private final CountDownLatch reader = new CountDownLatch(1);
 
-    /** Standard error blocks until {@code reader} is released. */
+    /** Replaces standard error with a stream that blocks until the latch {@code reader} is released. */
     @BeforeEach
     void replaceStandardError() {
         System.setErr(new PrintStream(
@@ -63,7 +63,10 @@ class LoggingTest {
         }
     }
 
-    /** Waits for the last line, because {@link Logging#end} waits only a second for the writer. */
+    /**
+     * Returns the output once it ends with the given text. The test must wait, because {@link Logging#end} waits only a
+     * second for the thread that writes the log.
+     */
     private String writtenUpTo(String end) {
         await().until(() -> written().endsWith(end));
         return written();

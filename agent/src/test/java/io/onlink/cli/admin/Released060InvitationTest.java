@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** These tests read the invitations that 0.6.0 has printed in a mesh with grants, shared rules and services. */
+/** These tests read invitations that release 0.6.0 printed in a mesh with grants, shared rules and services. */
 class Released060InvitationTest {
     @Test
     void newHostGetsTheRulesOfTheMesh() throws IOException {
@@ -33,7 +33,7 @@ class Released060InvitationTest {
         assertThat(renewal.verified().orElseThrow().subnets()).contains(Prefix.parse("192.168.7.0/24"));
     }
 
-    /** Reads a recorded invitation, and checks that this version prints the same line. */
+    /** Reads a recorded invitation, and checks that the current version encodes the invitation as the same text. */
     private static Invitation read(String name) throws IOException {
         Path file = Recorded060.WIRE.resolve(name);
         try (InputStream in = Files.newInputStream(file)) {

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Node 1 asks the agents on other loopback addresses. */
+/** In these tests, a node asks the agents on other loopback addresses to confirm their advertisements. */
 class ConfirmationsTest {
     private final int port = Node.freePort();
 
-    /** Each run of the timers is a second. */
+    /** Each call of {@code runTimers} stands for one second that the host takes to answer. */
     @ParameterizedTest
     @CsvSource({"0, true", "3, true", "4, false"})
     void slowHostHasFourSeconds(int seconds, boolean expected) {
@@ -63,11 +63,12 @@ class ConfirmationsTest {
                 Node third = Node.started(three, Node.seed(1, port))) {
             await().until(() -> one.names().size() == 2);
 
-            // The run says something else; no such run is there; the known run still answers.
+            // None of these claims may be confirmed. In the first case, the agent advertises another claim. In the
+            // second, no agent has that boot id. In the third, the agent whose claim would be replaced still answers.
             one.membership.confirm(second.self.ranked(9, 9), two);
             one.membership.confirm(Node.claim(2, 77, 9, port), two);
             one.membership.confirm(third.self, two);
-            // As after a reinstallation.
+            // This claim replaces that of an agent with another node key and boot id, as after a reinstallation.
             await().pollInterval(Duration.ofSeconds(1)).until(() -> {
                 one.membership.confirm(two, Node.claim(2, 55, 9, port).identified(other));
                 return !one.confirmed.isEmpty();

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Seeds with DNS names, while the DNS server fails and recovers. */
+/** These tests resolve the DNS names of seeds while the DNS server fails and recovers. */
 class SeedsTest {
     private static final Contact SELF = new Contact(Ipv4.parse("172.16.165.33"), 5114, 1);
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A file in the place of the directory makes all writes fail. */
+/** These tests put a regular file at the path of the state directory, so that all writes fail. */
 class StateDirectoryTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<Advertisement> PEERS = Claims.of("b 172.16.165.244 10.42.2.0/24");
@@ -70,11 +70,11 @@ class StateDirectoryTest {
             await().atMost(SOON).until(() -> state.failureCount() > 0);
             Files.delete(path);
         }
-        // On a slow disk, the write ends after close has returned.
+        // On a slow disk, the write ends after close() has returned.
         await().untilAsserted(() -> assertThat(PeerCacheFile.read(path)).isEqualTo(PEERS));
     }
 
-    /** A repeat could undo what {@code onlink join} has written meanwhile. */
+    /** Repeating a failed write could overwrite what {@code onlink join} has written in the meantime. */
     @Test
     void otherFailedWritesAreShownButNotRepeated() throws IOException {
         try (StateDirectory state = StateDirectory.ofAgent(path)) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real packets against the table. The peers are {@link Policies#PEERS}. */
+/** These tests send real packets through the nftables access rules. The peers are {@link Policies#PEERS}. */
 @Tag("netns")
 class AccessPacketsTest {
     private static final String RULES = """
@@ -34,7 +34,10 @@ class AccessPacketsTest {
             allow=guest:udp/7@10.42.1.128/25 allow=fd42:5::/64:udp/8 allow=192.168.2.0/24:tcp/25@0.0.0.0/0
             """;
 
-    /** Each line has a verdict and a flow. The kernel and {@code onlink explain} must both agree with it. */
+    /**
+     * Checks that the kernel and {@code onlink explain} both agree with each of the lines. A line holds the expected
+     * verdict and a flow.
+     */
     private static void check(String settings, String link, String lines) throws Exception {
         AccessPolicy policy = policy(settings);
         Namespace.inside(() -> {
@@ -140,7 +143,7 @@ class AccessPacketsTest {
                 """);
     }
 
-    /** Docker keeps its network when the host gets another subnet, or has none. */
+    /** Docker keeps its containers in the old subnet when the host gets another subnet or loses its subnet. */
     @Test
     void containersInAFormerSubnetStayProtected() throws Exception {
         Namespace.inside(() -> {
@@ -187,7 +190,7 @@ class AccessPacketsTest {
         });
     }
 
-    /** The machine is 10.42.2.2, on web-1. */
+    /** Returns a remote machine with the address 10.42.2.2, which is in the subnet of the peer web-1. */
     static Outside web() throws Exception {
         Outside web = new Outside("mesh0");
         run("ip route add 10.42.2.0/24 dev mesh0 src 10.42.1.0");
@@ -259,7 +262,10 @@ class AccessPacketsTest {
         });
     }
 
-    /** Such an error comes from the side of the client, like "fragmentation needed" for a large answer. */
+    /**
+     * An ICMP error about a server's answer comes from the client's side. An example is "fragmentation needed" for a
+     * large answer.
+     */
     @Test
     void errorAboutAnAnswerNeedsNoRule() throws Exception {
         Namespace.inside(() -> {

@@ -89,7 +89,8 @@ class AccessReconcilerTest {
         Namespace.inside(() -> {
             try (AccessReconciler access = running(WEB);
                     Outside outside = new Outside("mesh0")) {
-                // Only the plans of one run have equal peers, and so let a pass skip its work.
+                // A pass skips its work only if the peers equal those of the last plan. Plans that the test builds
+                // separately have unequal peers, so all passes here share one plan.
                 Plan clean = plan(List.of(WEB));
                 pass(access, clean);
                 pass(access, clean.keeping(List.of(route(leftover, GUEST))));
@@ -119,7 +120,10 @@ class AccessReconcilerTest {
         });
     }
 
-    /** The packet guard admits packets for that LAN until the end of the first pass. An agent can fail there many times. */
+    /**
+     * The packet guard admits packets for a removed LAN until the first reconciliation has ended. An agent can fail and
+     * restart many times before that point.
+     */
     @Test
     void restartKeepsARemovedLanClosedAndRepeatsNoRule() throws Exception {
         Namespace.inside(() -> {
@@ -152,7 +156,10 @@ class AccessReconcilerTest {
         });
     }
 
-    /** DHCP or cloud-init may set the host's name later. Docker starts its containers in the stored subnet anyway. */
+    /**
+     * DHCP or cloud-init may set the host's name late in the boot. Docker starts its containers in the stored subnet
+     * under any host name.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"db-1", "localhost"})
     void bootProtectsTheStoredSubnetUnderAnyName(String name, @TempDir Path state) throws Exception {
@@ -281,7 +288,10 @@ class AccessReconcilerTest {
         });
     }
 
-    /** The limit of docs/internals/access.md. A table that is replaced loses packets, and gets a new handle. */
+    /**
+     * This test reaches the limit of 50,000 subnets that docs/internals/access.md states. Replacing the nftables table
+     * would lose packets, and would show as a new handle of the table.
+     */
     @Test
     @Tag("slow")
     void fiftyThousandSubnetsChangeInPlace() throws Exception {
@@ -303,7 +313,7 @@ class AccessReconcilerTest {
         });
     }
 
-    /** The packets and the transactions run on different processors, if the machine has two. */
+    /** The packets and the nftables transactions run on different processors, if the machine has two. */
     @Test
     @Tag("slow")
     void joinsAndDeathsAmongManyPeersLoseNoPacket() throws Exception {

@@ -72,7 +72,8 @@ class ManagerFilesTest {
         write("etc/systemd/network/00-onlink.network", "[Match];Name=tunl0;[Link];Unmanaged=yes");
         assertThat(ManagerFiles.managing("tunl0", root)).isEmpty();
         assertThat(ManagerFiles.managing("br0", root)).contains(all);
-        write("etc/systemd/network/10-all.network", ""); // This file hides the file of the same name.
+        // A file in /etc masks its namesake in /lib.
+        write("etc/systemd/network/10-all.network", "");
         assertThat(ManagerFiles.managing("br0", root)).isEmpty();
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each namespace is one boot. */
+/** In these tests, each new network namespace stands for one boot of the host. */
 @Tag("netns")
 class EarlyBridgeTest {
     @TempDir

@@ -39,7 +39,7 @@ class KernelMonitorTest {
     private static final Route ROUTE = Route.plain(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.0.2"));
     private static final Nexthop NEXTHOP = new Nexthop(2, Ipv4.parse("172.16.0.2"), true);
 
-    /** Counts and records the calls. */
+    /** This listener counts and records the notifications of the kernel monitor. */
     private static class Counter implements KernelMonitor.Listener {
         final AtomicInteger changes = new AtomicInteger();
         final AtomicInteger overruns = new AtomicInteger();
@@ -151,7 +151,7 @@ class KernelMonitorTest {
                 assertThat(kernel.counts().errors()).isEqualTo(Map.of("EEXIST", 1L));
                 kernel.dump();
                 assertThat(kernel.counts().requests()).containsKey("get");
-                // A look-up that finds no default route is an answer, not an error.
+                // A look-up that finds no default route must not be counted as a netlink error.
                 assertThat(run("ip route show default")).isEmpty();
                 assertThat(kernel.counts().errors()).isEqualTo(Map.of("EEXIST", 1L));
             }
@@ -180,8 +180,8 @@ class KernelMonitorTest {
                 run("ip route del 10.99.0.0/24 dev far");
                 assertThat(counter.changes).hasValue(0);
 
-                // Notifications arrive in order. If this one is the first that is reported, the earlier ones were
-                // ignored.
+                // Notifications arrive in order. If the following deletion is the first change that is reported, the
+                // monitor has ignored the earlier changes.
                 run("ip route del 10.42.2.0/24");
                 await().until(() -> counter.changes.get() > 0);
                 assertThat(counter.changes).hasValue(1);
@@ -305,7 +305,10 @@ class KernelMonitorTest {
         });
     }
 
-    /** Notifications that the kernel dropped in this network namespace (proc(5), {@code /proc/net/netlink}). */
+    /**
+     * Returns how many netlink notifications the kernel has dropped in this network namespace. The numbers come from
+     * {@code /proc/net/netlink}; see proc(5).
+     */
     private static long dropped() throws IOException {
         return Files.readAllLines(Path.of("/proc/thread-self/net/netlink")).stream()
                 .skip(1)

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One member misses a leave and all early corrections, but the other members never lose that member. */
+/**
+ * One member misses the announcement that a node leaves, and also all early corrections. The other members never
+ * declare the uninformed member dead.
+ */
 class RepeatedLeaveTest {
     private final Mesh mesh = new Mesh(7).connected(5);
 

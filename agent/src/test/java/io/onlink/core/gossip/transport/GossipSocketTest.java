@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class GossipSocketTest {
-    /** Four datagrams wait in the socket. The process is paused for a minute during the second one. */
+    /** Four datagrams wait in the socket. The process pauses for a minute while it handles the second datagram. */
     @Test
     void backlogAddsUpTheTimesOfAQueueButNotAPause() throws Exception {
         MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -47,7 +47,7 @@ class GossipSocketTest {
         }
     }
 
-    /** Each datagram takes 100 ms. Fifty wait, so the last one would be answered after 5 s. */
+    /** Fifty datagrams wait, and each takes 100 ms to handle. The last datagram would be answered after 5 s. */
     @Test
     void queueThatStandsForTwoSecondsIsDropped() throws Exception {
         MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());

@@ -14,10 +14,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When a HELLO without an answer is repeated. */
+/** This test checks how soon a node repeats an unanswered HELLO, the first packet of the handshake. */
 @Timeout(300)
 class HandshakeRetryTest {
-    /** HELLOs at short intervals, after which there is one per second. */
+    /** A node sends this many HELLO packets at short intervals, and then one HELLO per second. */
     private static final int FAST_HELLOS = 5;
 
     private final int port = Node.freePort();
@@ -38,7 +38,10 @@ class HandshakeRetryTest {
         }
     }
 
-    /** Milliseconds from the first HELLO to the third, while another peer gets one per second. */
+    /**
+     * Returns the milliseconds from the first to the third HELLO for a silent peer. Meanwhile, an older handshake with
+     * another peer has slowed to one HELLO per second.
+     */
     private long measure() throws Exception {
         Transport one = new Transport(Node.settings(Node.claim(1, 101, 1, port)), new GossipStats(), frame -> {});
         try (DatagramSocket slow = openSilent(9);
@@ -56,7 +59,7 @@ class HandshakeRetryTest {
         }
     }
 
-    /** Tries again and again, because a busy machine may delay one measurement. */
+    /** The test repeats the measurement, because a busy machine may delay a single measurement. */
     @Test
     void slowHandshakeDoesNotDelayAnother() throws Exception {
         Awaitility.await().pollInSameThread().until(this::measure, millis -> millis < 900);

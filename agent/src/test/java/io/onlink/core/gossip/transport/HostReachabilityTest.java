@@ -70,7 +70,7 @@ class HostReachabilityTest {
         assertThatThrownBy(() -> answer.get(MILLIS, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
     }
 
-    /** Counts what it asks the kernel to connect. */
+    /** This channel counts its attempts to connect. */
     private static final class Counted extends NioSocketChannel {
         private final AtomicInteger connects;
 
@@ -85,7 +85,7 @@ class HostReachabilityTest {
         }
     }
 
-    /** A port whose kernel drops what asks for a connection, until somebody takes those that wait. */
+    /** This TCP listener has a full accept queue, so the kernel drops each SYN for its port. */
     private static final class Full implements AutoCloseable {
         private final ServerSocket socket;
         private final List<SocketChannel> fill = new ArrayList<>();
@@ -105,7 +105,9 @@ class HostReachabilityTest {
             return Sockets.address(Ipv4.parse("127.0.0.1"), socket.getLocalPort());
         }
 
-        /** What asks from now on is refused, and that is an answer. */
+        /**
+         * Closes the listener. The kernel then refuses each SYN with a reset, which counts as an answer of the host.
+         */
         void shut() throws IOException {
             socket.close();
         }
@@ -125,7 +127,7 @@ class HostReachabilityTest {
                 .isEqualTo(Answer.ACCEPTED_OR_REFUSED);
     }
 
-    /** A process that stands still accepts nothing, and its kernel keeps but so many connections for it. */
+    /** A paused process accepts no connections, and its accept queue is limited. Probes must not fill the queue. */
     @Test
     void pausedAgentsHostAlwaysAnswers() throws IOException {
         InetSocketAddress any = Sockets.address(Ipv4.parse("127.0.0.1"), 0);
@@ -137,7 +139,7 @@ class HostReachabilityTest {
         }
     }
 
-    /** Where the kernel repeats a SYN but once (tcp_syn_retries), it gives up while the host is still listened to. */
+    /** If tcp_syn_retries is 1, the kernel reports a timeout while the probe still waits for the host. */
     @Test
     void kernelTimeoutIsSilence() {
         ChannelFactory<NioSocketChannel> givenUp = () -> new NioSocketChannel() {
@@ -169,14 +171,17 @@ class HostReachabilityTest {
                 .isEqualTo(Answer.NOT_SENT);
     }
 
-    /** Both end the attempt with the same error; how many of its words a router sends in a second is limited. */
+    /**
+     * A missing local route and a router's ICMP error fail a connection attempt with the same error, but only the ICMP
+     * error counts as silence. A router limits how many ICMP errors it sends per second.
+     */
     @Test
     @Tag("netns")
     void routerErrorIsSilence() throws Exception {
         InetSocketAddress dead = Sockets.address(Ipv4.parse("203.0.113.7"), 9);
         Namespace.inside(() -> {
             assertThat(ask("10.42.1.0", dead)).isEqualTo(Answer.NOT_SENT);
-            // What goes out at one end of the cable comes in at the other, and is to be forwarded from there.
+            // This namespace also plays the router: a packet leaves through tunl1 and arrives on its veth peer "far".
             Namespace.run("sysctl -qw net.ipv4.ip_forward=1");
             Namespace.run("ip link set far address 02:00:00:00:00:01");
             Namespace.run("ip rule add iif far unreachable");

@@ -34,7 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Invalid packets, foreign keys and unusable addresses. */
+/** These tests confront members with invalid packets, foreign keys and unusable addresses. */
 class HostileMembershipTest extends LoopbackMesh {
     @Test
     void garbageIsCountedAndIgnored() throws Exception {
@@ -62,7 +62,7 @@ class HostileMembershipTest extends LoopbackMesh {
         eventually().untilAsserted(() -> assertThat(late.names()).containsExactly("n1", "n2", "n3"));
     }
 
-    /** Random bytes. Every second time they start with the header of a packet with the mesh key. */
+    /** Returns random bytes. If {@code i} is odd, the bytes start with a packet header that names the mesh key. */
     private static byte[] junk(Random random, int i) {
         byte[] junk = new byte[50 + random.nextInt(300)];
         random.nextBytes(junk);
@@ -130,7 +130,7 @@ class HostileMembershipTest extends LoopbackMesh {
                         .containsKey("127.0.1.3"));
     }
 
-    /** Under systemd, changing the key restarts the agent, which then has had no session with the seed. */
+    /** Under systemd, a change of the key restarts the agent. The new process has never had a session with the seed. */
     @Test
     void seedWithOldKeyIsReportedAfterRestart() throws MembershipException {
         start(1, Node.seed(2, port));

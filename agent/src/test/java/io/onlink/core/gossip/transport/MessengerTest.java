@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Two members on loopback. The first member has the boot id 11, and the second has 12. */
+/** These tests use two members on loopback. The first member has the boot id 11, and the second has 12. */
 class MessengerTest {
     private static final Contact SENDER = new Contact(Ipv4.parse("192.0.2.2"), 5114, 12);
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two members behind a router with an MTU of 1000 that sends no ICMP errors: a path MTU black hole (RFC 2923 section
- * 2.1).
+ * A router connects two members over a path with an MTU of 1000, and sends no ICMP errors. The path is therefore a path
+ * MTU black hole (RFC 2923 section 2.1).
  */
 @Tag("netns")
 class PathMtuTest {
@@ -35,12 +35,12 @@ class PathMtuTest {
 
     private final List<Integer> received = new CopyOnWriteArrayList<>();
 
-    /** A path to the calling thread's network namespace, for other commands. */
+    /** Returns a file path by which other processes can enter the calling thread's network namespace. */
     private static String namespace() throws IOException {
         return "/proc/" + Files.readSymbolicLink(Path.of("/proc/thread-self")) + "/ns/net";
     }
 
-    /** Connects the calling thread's namespace to the router's. */
+    /** Connects the calling thread's network namespace to the router's namespace with a veth pair. */
     private static void connect(String router, int network, int mtu) throws Exception {
         run("ip link add eth0 type veth peer name to" + network + " netns " + router);
         run("ip address add 10.9." + network + ".2/24 dev eth0");

@@ -24,10 +24,10 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 
 /**
- * Sends arbitrary bytes to a member over a connection. It must not throw and must not send anything back.
+ * This test sends arbitrary bytes to a member over a connection. The member must neither throw nor answer.
  *
- * <p>The input is a list of pieces. Each starts with a byte for its type and two bytes of length. A piece is raw bytes,
- * a member's first packet, or a text that a member encrypts.
+ * <p>The input is a list of pieces. Each piece starts with a byte for its type and two bytes for its length. A piece
+ * holds raw bytes, the packet with which a member opens a connection, or a payload that a member encrypts.
  */
 class StreamFuzzTest {
     private static final List<Frame> RECEIVED = new ArrayList<>();
@@ -99,7 +99,7 @@ class StreamFuzzTest {
         }
     }
 
-    /** Calls the decoder like Netty, but does not catch exceptions. */
+    /** Calls the decoder as Netty does, but catches no exceptions. */
     private static void decode(InboundStream stream, ChannelHandlerContext context, ByteBuf received) {
         int before = -1;
         while (context.channel().isOpen() && received.isReadable() && received.readerIndex() != before) {

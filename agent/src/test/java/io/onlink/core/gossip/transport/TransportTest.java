@@ -44,7 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Sends packets between members on loopback, and foreign packets to a member. */
+/** These tests send packets between members on loopback, and send packets from outside the mesh to a member. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
 class TransportTest {
     private static final int FLOOD = 250_000;
@@ -82,7 +82,7 @@ class TransportTest {
         Transport one = transport(1, frame -> {});
         Transport two = transport(2, receivedBy2::add);
         List<String> errors = new CopyOnWriteArrayList<>();
-        // Opens the session first, because the number of HELLOs depends on the load of the machine.
+        // The test opens the session before it counts, because the number of HELLOs depends on the machine's load.
         one.send(at(2), frame(1), error -> errors.add(error.getMessage()));
         eventually().until(() -> receivedBy2.size() == 1);
         receivedBy2.clear();
@@ -166,7 +166,7 @@ class TransportTest {
         return socket;
     }
 
-    /** Whether the other end has closed, without having sent a byte. */
+    /** Returns whether the other end has closed the connection. Fails if the other end has sent a byte. */
     private static boolean closed(Socket socket) {
         try {
             InputStream in = socket.getInputStream();
@@ -202,7 +202,7 @@ class TransportTest {
                 .isGreaterThanOrEqualTo(1);
     }
 
-    /** Netty logs a stack trace if it accepts a connection on a loop that shuts down. */
+    /** Netty logs a stack trace if it accepts a connection on an event loop that is shutting down. */
     @Test
     void loopShutsDownOnlyAfterThePortIsClosed() throws Exception {
         Transport two = transport(2, receivedBy2::add);
@@ -263,7 +263,9 @@ class TransportTest {
         }
     }
 
-    /** Opens a session of this member with transport 2 and runs a function on it, on the member's event loop. */
+    /**
+     * Opens a session from the member to node 2, and applies the function to the session on the member's event loop.
+     */
     private <T> T inSession(Transport member, Function<Session, T> function) throws Exception {
         CompletableFuture<T> result = new CompletableFuture<>();
         member.loop()
@@ -282,7 +284,7 @@ class TransportTest {
         return result.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
-    /** The callback updates the send queue limits, which only the event loop may do. */
+    /** The error callback updates the limits of the send queue, which only the event loop may do. */
     @Test
     void socketErrorIsReportedOnTheEventLoop() throws Exception {
         Transport one = transport(1, frame -> {});
@@ -303,7 +305,7 @@ class TransportTest {
         assertThat(onEventLoop.get(30, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** Opens a connection of a new member to transport 2 and sends the start of a packet of this length. */
+    /** Connects a new member to node 2, and sends all but the last byte of a packet of the given length. */
     private Socket sendIncomplete(int n, int bytes) throws Exception {
         Transport member = transport(n, frame -> {});
         byte[] first = inSession(member, member.sessions::opener);
@@ -343,7 +345,7 @@ class TransportTest {
         return threads.getThreadAllocatedBytes(id);
     }
 
-    /** Sends foreign datagrams until {@link #FLOOD} have arrived, and checks that there is no answer. */
+    /** Sends datagrams from outside the mesh until {@link #FLOOD} have arrived, and checks that none is answered. */
     private void flood(Transport target, Random random, byte[] pattern) throws IOException {
         InetSocketAddress there = Sockets.address(at(2));
         long start = System.nanoTime();
@@ -387,7 +389,7 @@ class TransportTest {
         byte[] noise = new byte[1400];
         random.nextBytes(noise);
         long sessions = two.stats.sessions.sum();
-        // The number of answers in the handshake depends on the load of the machine.
+        // The count starts after the handshake, whose number of answers depends on the machine's load.
         long sent = two.stats.datagramsSent.sum();
         long before = allocated(two);
         flood(two, random, noise);
@@ -402,11 +404,15 @@ class TransportTest {
         sendDuringFlood(one, two, noise);
     }
 
-    /** This flood waits while the receiver has no processor. The kernel would otherwise drop the frames too. */
+    /**
+     * Sends frames during a flood of invalid datagrams. The flood pauses while the receiver gets no CPU time, because
+     * the kernel would otherwise drop the frames too.
+     */
     private void sendDuringFlood(Transport one, Transport two, byte[] noise) throws Exception {
         eventually().until(() -> {
             one.send(at(2), frame(100), error -> {});
-            return receivedBy2.size() > 1; // the earlier floods have left the socket
+            // Once a new frame arrives, the socket holds no earlier flood.
+            return receivedBy2.size() > 1;
         });
         receivedBy2.clear();
         Thread flood = new Thread(() -> {
@@ -437,7 +443,7 @@ class TransportTest {
         System.out.println("measured frames received of 200 in a flood: " + receivedBy2.size());
     }
 
-    /** A recorded packet of a member for another address. */
+    /** Returns a packet that a real member has sent to an address other than that of node 2. */
     private byte[] recordPacket() throws Exception {
         try (DatagramSocket recorder = new DatagramSocket(Sockets.address(at(7)))) {
             recorder.setSoTimeout(Patience.MILLIS);

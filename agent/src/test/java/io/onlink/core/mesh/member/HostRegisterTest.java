@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** These tests check what host a remembers about other hosts, also across restarts of its agent. */
+/** These tests check what the host "a" remembers about other hosts, also across restarts of its agent. */
 class HostRegisterTest {
     private final Random random = new Random(1);
     private final MemoryFiles files = new MemoryFiles();

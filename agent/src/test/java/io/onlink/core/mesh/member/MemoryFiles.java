@@ -9,7 +9,7 @@ public final class MemoryFiles {
     public List<KnownNode> nodes = List.of();
     public List<ReservedSubnets.Reserved> reserved = List.of();
 
-    /** While the disk is full, all writes are lost. */
+    /** If this flag is set, the disk counts as full, and all writes are lost. */
     public boolean full;
 
     private List<FormerHost> former = List.of();

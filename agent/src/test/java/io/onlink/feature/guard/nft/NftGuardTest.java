@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Writes the guard to this kernel's nf_tables and reads it with nft(8). */
+/** These tests write the packet guard to the running kernel's nf_tables, and read the guard back with nft(8). */
 @Tag("netns")
 class NftGuardTest {
     private static final GuardTable TWO = table("10.42.1.0/24", "10.99.0.2 . 10.42.2.0/24", "10.99.0.3 . 10.42.3.0/24");
@@ -57,7 +57,7 @@ class NftGuardTest {
         return Namespace.run("nft list ruleset");
     }
 
-    /** Reads the complete table, without cached state. */
+    /** Reads the guard's complete table through a new connection, so that no cached state is used. */
     private static InstalledGuard fresh() throws KernelException {
         try (NftGuard other = NftGuard.open("tunl0")) {
             return other.read();
@@ -116,7 +116,7 @@ class NftGuardTest {
         });
     }
 
-    /** As {@code nft list ruleset > /etc/nftables.conf} and nftables.service do. */
+    /** The test saves the rules as {@code nft list ruleset} prints them, and loads them as nftables.service does. */
     @Test
     void savedRulesetLoadsAndIsAdopted() throws Exception {
         inside(guard -> {
@@ -152,7 +152,7 @@ class NftGuardTest {
         });
     }
 
-    /** A rewrite would lose packets and counters. */
+    /** Rewriting the whole table would lose packets and reset the counters. */
     @ParameterizedTest
     @ValueSource(strings = {"/guard/onlink-99ede2ba.nft", "/guard/onlink-71243628.nft"})
     void tableOfAnEarlierReleaseIsUpgradedInPlace(String table) throws Exception {
@@ -239,7 +239,7 @@ class NftGuardTest {
         });
     }
 
-    /** Creates and deletes a table until {@code enough} is set. Returns how many times. */
+    /** Creates and deletes an unrelated table until {@code enough} is set. Returns the number of rounds. */
     private static int change(NetlinkConnection connection, AtomicBoolean enough) {
         int times = 0;
         try {
