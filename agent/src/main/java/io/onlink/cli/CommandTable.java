@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/** Every command with its options and its help. Help lists them in this order. */
+/** This table defines every command with its options and its help text. The help keeps this order. */
 final class CommandTable {
     private static final String SET_UP = "Set up a mesh";
     private static final String SEE = "See what is going on";
@@ -55,7 +55,7 @@ final class CommandTable {
     private static final List<Option> CLEANUP =
             settings(Setting.STATE_DIR, Setting.TUNNEL, Setting.RUN_DIR, Setting.CONFIG);
 
-    // init and join accept all settings. Help lists those that differ from host to host.
+    // The commands init and join accept all settings. Their help lists only the settings that differ between hosts.
     private static final List<Option> INIT = with(
             settings(
                     Setting.NODE_NAME,
@@ -121,7 +121,7 @@ final class CommandTable {
 
     private CommandTable() {}
 
-    /** The command {@code onlink}. {@code agent} runs an agent until it stops, and returns the exit status. */
+    /** Returns the command {@code onlink}. The function {@code agent} runs an agent and returns its exit status. */
     static Command root(ToIntFunction<Config> agent) {
         return root(agent, new HostPreflight());
     }

@@ -64,22 +64,23 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * The short commands that work on this host itself, such as {@code cleanup}, {@code config} and those that the systemd units run.
+ * This class has the short commands that work on the local host, such as {@code cleanup}, {@code config} and the
+ * commands that the systemd units run.
  */
 public final class HostCommands {
-    /** How long {@code onlink cleanup} waits for an agent that was just stopped. */
+    /** {@code onlink cleanup} waits this long for the end of an agent that was just stopped. */
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
     private HostCommands() {}
 
     public static int keygen(Invocation call) throws ConfigException, ExitException {
-        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
+        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
         call.out().println(MeshKey.newText(new SecureRandom()));
         return call.written(0);
     }
 
     public static int kubernetes(Invocation call) throws ConfigException, ExitException {
-        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
+        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
         Preparation.run(call.environment(), call.out());
         return 0;
     }
@@ -87,7 +88,7 @@ public final class HostCommands {
     public static int bridge(Invocation call) throws ConfigException, ExitException {
         Config config = BootSettings.read(
                 call.flags(), call.environment(), call.streams().err()::println);
-        // Guests get no bridge unless the rules protect them.
+        // The access rules come first, so that containers and virtual machines never get an unprotected bridge.
         EarlyAccess.write(config);
         call.out().println(EarlyBridge.create(config));
         Optional<EarlyWorkloads> workloads = EarlyWorkloads.read(config.stateDir());
@@ -103,7 +104,7 @@ public final class HostCommands {
     }
 
     public static int containers(Invocation call) throws ConfigException, ExitException {
-        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // refuses flags
+        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
         EarlyWorkloads.followBridges();
         return 0;
     }
@@ -148,7 +149,7 @@ public final class HostCommands {
         return call.written(only.isPresent() ? 0 : check(config, call, outcome));
     }
 
-    /** Checks the files that the settings name, and the peers. Returns the exit status. */
+    /** Checks the files that the settings name, and warns of peers that would be cut off. Returns the exit status. */
     private static int check(Config config, Invocation call, Outcome outcome) {
         List<String> problems = ConfigFileCheck.problems(config);
         if (!problems.isEmpty()) {
@@ -168,7 +169,11 @@ public final class HostCommands {
         return problems.isEmpty() ? 0 : ExitException.CONFIG;
     }
 
-    /** The stored peers without ESP, unless WireGuard encrypts now and will go on; and those with which a running agent fails. */
+    /**
+     * Returns the names of the peers that {@code encrypt: require} would cut off. These are the stored peers without
+     * IPsec, unless WireGuard encrypts their traffic now and will keep doing so. The list also has the peers for which
+     * the running agent reports that encryption fails.
+     */
     private static List<String> unencryptedPeers(Config config) {
         AgentClient agent = AgentClient.at(config.location());
         Set<NodeName> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
@@ -220,7 +225,7 @@ public final class HostCommands {
             for (Path file : HostNames.files(agent.runDir())) {
                 HostFiles.delete(file);
             }
-            // An agent with another run directory may share the disk with the service.
+            // An agent with another run directory may share the disk with the systemd service, whose files must stay.
             if (agent.isDefault()) {
                 Containers.needResolver().forEach(reason -> System.err.println("onlink: warning: " + reason));
                 ResolverService.remove();

@@ -73,14 +73,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Looks for what on this host blocks the mesh, such as a missing module or a firewall rule. {@code doctor}, {@code init}, {@code
- * join} and {@code set} run these checks themselves, because no agent may run yet.
+ * Looks for anything on this host that blocks the mesh, such as a missing module or a firewall rule. The commands
+ * {@code doctor}, {@code init}, {@code join} and {@code set} run these checks themselves, because an agent may not be
+ * running yet.
  *
- * <p>The repairs run as root, so they use only the problems that this class has found, and never those of the agent.
+ * <p>The repairs run as root, so they act only on problems that this class has found, never on problems that the agent
+ * reports.
  */
 public final class DoctorChecks {
 
-    /** The program that the kernel loads modules with. */
+    /** This file names the program with which the kernel loads modules. */
     private static final Path MODPROBE = Path.of("/proc/sys/kernel/modprobe");
 
     private static final Problem CNI_FILES = Code.WORKLOAD
@@ -92,7 +94,7 @@ public final class DoctorChecks {
 
     public final List<Problem> problems = new ArrayList<>();
 
-    /** What was checked, for people. */
+    /** This list names the subjects that were checked, in the words that the user sees. */
     final List<String> checked = new ArrayList<>(List.of("kernel modules", "network managers"));
 
     private final Config config;
@@ -100,7 +102,7 @@ public final class DoctorChecks {
     private final Dump dump;
     private final Optional<Ipv4> nodeIp;
 
-    /** Runs the checks. */
+    /** Runs the checks, and collects their findings in {@link #problems}. */
     public DoctorChecks(Config config, LinuxKernel kernel) throws KernelException, ExitException {
         this.config = config;
         this.kernel = kernel;
@@ -141,7 +143,7 @@ public final class DoctorChecks {
         unjudged("forwarding, firewall, routes and workloads, because they depend on the node IP and the settings");
     }
 
-    /** The node IP that the agent would detect. Names of seeds are not resolved. */
+    /** Returns the node IP that is set, or that the agent would detect. Host names of seeds are not resolved. */
     private static Optional<Ipv4> nodeIp(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
         Ipv4 target = config.seeds().stream()
                 .flatMap(seed -> seed.address().stream())
@@ -156,7 +158,7 @@ public final class DoctorChecks {
                 : source;
     }
 
-    /** The same for a command that has not opened the kernel. */
+    /** Returns the node IP that is set, or that the agent would detect. Opens its own connection to the kernel. */
     public static Optional<Ipv4> nodeIp(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             return nodeIp(config, kernel.dump(), kernel);
@@ -165,7 +167,7 @@ public final class DoctorChecks {
         }
     }
 
-    /** The name of the link with the node IP; empty if there is none. */
+    /** Returns the name of the link that has the node IP, or an empty string if there is no such link. */
     public static String underlay(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             Dump dump = kernel.dump();
@@ -188,7 +190,7 @@ public final class DoctorChecks {
 
         HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
         TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
-        // No check depends on the key.
+        // A random key pair is enough, because no check depends on the key.
         Carriers carriers = host.carriers(
                 links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard(), routedNeighbours());
         if (Selection.usesModule(config, Device.WIREGUARD) && !kernel.hasWireGuard()) {
@@ -197,7 +199,7 @@ public final class DoctorChecks {
                             "the kernel cannot load the module wireguard, so this host has no fallback to WireGuard or a relay")
                     .advise("install the kernel's extra modules"));
         }
-        // The module ipip is checked with the tunnel.
+        // The constructor has already checked the module ipip.
         Selection.kinds(config)
                 .map(kind -> kind.needs().linkKind())
                 .filter(kind -> !kind.isEmpty() && !kind.equals("ipip"))
@@ -220,7 +222,7 @@ public final class DoctorChecks {
         checkWorkloads(links, Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
     }
 
-    /** The peers to which the agent has routes without a tunnel. */
+    /** Returns the peers to which the agent has routes without a tunnel, each with the link of its route. */
     private Neighbours routedNeighbours() {
         Map<Ipv4, String> links = new HashMap<>();
         dump.table().all().stream()
@@ -229,7 +231,11 @@ public final class DoctorChecks {
         return address -> Optional.ofNullable(links.get(address));
     }
 
-    /** The kernel loads a module for the first link of its kind, unless it is missing or on a blacklist. Each one creates such a link. */
+    /**
+     * Returns whether the kernel has no link of this kind and cannot load the module for such links. The kernel loads a
+     * module on demand, unless the module is missing or on a blacklist. Each of these modules creates a link of its
+     * kind when it is loaded.
+     */
     private boolean lacksModule(String kind) {
         return dump.links().stream().noneMatch(link -> link.kind().equals(kind))
                 && !modprobe("-n", "-q", "rtnl-link-" + kind);
@@ -246,7 +252,7 @@ public final class DoctorChecks {
         }
     }
 
-    /** Returns whether the guard allows other carriers than plain IPIP. */
+    /** Checks the packet guard, and returns whether it allows other ways to peers than plain IPIP. */
     private boolean checkGuard() throws ExitException {
         if (config.guard() == Config.PacketGuard.OFF) {
             return true;
@@ -263,10 +269,13 @@ public final class DoctorChecks {
         }
     }
 
-    /** Checks one link. The repair covers all links that match the pattern. */
+    /**
+     * Reports a problem if systemd-networkd or NetworkManager manages the link. The suggested command hides all links
+     * that match the pattern from that manager.
+     */
     private void checkManagers(String link, String pattern) throws KernelException {
         Optional<Path> file = ManagerFiles.managing(link);
-        // NetworkManager leaves links alone that it calls unmanaged, unavailable or connected (externally).
+        // NetworkManager leaves a link alone in the states unmanaged, unavailable and connected (externally).
         boolean managed = Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
                 .output()
                 .matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*");
@@ -282,7 +291,7 @@ public final class DoctorChecks {
                     + ", so systemd-networkd removes the mesh's addresses and routes when it starts";
             String command = "printf '[Match]\\nName=" + pattern + "\\n[Link]\\nUnmanaged=yes\\n' > "
                     + "/etc/systemd/network/00-" + name + ".network; networkctl reload";
-            // networkd would remove the addresses of this file from a hidden link, and all routes would go with them.
+            // Hiding would make networkd remove the addresses that its file configures, and with them all routes.
             problems.add(
                     files.contains(file.get())
                             ? Code.NETWORKD.note(text).advise(KEEP_CONFIGURATION)
@@ -298,7 +307,7 @@ public final class DoctorChecks {
         }
     }
 
-    /** The checks of a running agent, for the peers that have routes now. */
+    /** Checks forwarding, firewall and routes as a running agent does, for the peers that have routes now. */
     private void checkTraffic(TunnelSettings links, Carriers carriers) throws KernelException {
         Map<Ipv4, List<Prefix>> subnets = new TreeMap<>();
         dump.table()
@@ -319,9 +328,9 @@ public final class DoctorChecks {
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
                 .hops(carriers, links, facts, dump);
         for (Problem problem : new HostWatch(kernel, links, carriers, config).check(dump, hops, facts, true)) {
-            // The agent enables forwarding itself if it may.
+            // Disabled forwarding is no problem if the agent is allowed to enable it.
             if (problem.code() != Code.FORWARDING || !config.ipForward() || !ProcFiles.isWritable()) {
-                // A firewall that accepts replies is open only as long as the agents probe each other.
+                // A firewall that accepts only replies is open only as long as the agents probe each other.
                 boolean counts = problem.code().label().equals(Code.FIREWALL_INPUT.label()) && !config.probe();
                 problems.add(
                         counts
@@ -334,10 +343,15 @@ public final class DoctorChecks {
         checked.add("routes to " + peers.size() + (peers.size() == 1 ? " peer" : " peers"));
     }
 
-    /** Behind shared NAT, neighbours count as separated too, because WireGuard reaches them from any source. */
+    /**
+     * Describes the NAT between this host and a peer. If this host is behind shared NAT, peers in its own private
+     * network count as separated too, because WireGuard reaches them from any source address.
+     */
     private SharedNat natTo(Advertisement peer) {
-        return new SharedNat(
-                config.sharedNat(), Optional.of(peer.privateIp()).filter(any -> peer.hasPlaceholder()), false, false);
+        if (peer.hasPlaceholder()) {
+            return new SharedNat(config.sharedNat(), Optional.of(peer.privateIp()), false, false);
+        }
+        return new SharedNat(config.sharedNat(), Optional.empty(), false, false);
     }
 
     private void checkAccess(TunnelSettings links) {
@@ -367,7 +381,7 @@ public final class DoctorChecks {
         }
     }
 
-    /** Call it only while no agent runs, because an agent uses the port itself. */
+    /** Checks that the gossip port is free. No agent may be running, because an agent uses the port itself. */
     public void checkPort() {
         boolean usable = problems.stream().noneMatch(problem -> problem.code() == Code.SETTINGS);
         if (usable && nodeIp.isPresent()) {
@@ -380,7 +394,7 @@ public final class DoctorChecks {
         }
     }
 
-    /** Applies the safe repairs, and returns whether there was one. What fails is found again by the next run. */
+    /** Tries the safe repairs, and returns whether there were any. The next check finds what has failed. */
     boolean repair() throws KernelException, ExitException {
         List<Problem> safe = problems.stream()
                 .filter(one -> EnumSet.of(Code.MODULE, Code.FORWARDING, Code.NETWORKD, Code.NETWORKMANAGER)
@@ -409,12 +423,15 @@ public final class DoctorChecks {
         return (config.dns() && ResolverService.retry()) || cni || !safe.isEmpty();
     }
 
-    /** Whether these are the settings of the systemd service. */
+    /** Returns whether the systemd service is installed and uses these settings. */
     private static boolean isService(Config config) {
         return config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString()) && Service.isInstalled();
     }
 
-    /** Checks the files of the service. The start of a new host writes them itself. */
+    /**
+     * Checks what the systemd service needs, such as its files and its name server. {@code init} and {@code join} skip
+     * this check, because they write those files themselves.
+     */
     void checkService() throws ExitException {
         ServiceAccess.problem(config).ifPresent(problems::add);
         ResolverService.obstacle(config, config.dns() && isService(config)).ifPresent(problems::add);

@@ -28,9 +28,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@code onlink init} and {@code onlink join} have in common: the checks before the settings are written, and the start. */
+/**
+ * This class has the steps that {@code onlink init} and {@code onlink join} share: the checks before the settings are
+ * written, and the start of the agent.
+ */
 final class NewHost {
-    /** How long an agent outside the service may be without its control socket while it starts again. */
+    /** An agent that restarts without systemd may lack its control socket for this long. */
     static final Duration RESTART = Duration.ofSeconds(30);
 
     private final Invocation call;
@@ -53,7 +56,7 @@ final class NewHost {
         this.service = Service.reads(settings.file());
     }
 
-    /** Adds the defaults that are better than those of a file without them. */
+    /** Adds the values that are recommended for a new host and differ from the built-in defaults. */
     void addDefaults() {
         settings.recommend(Setting.SUBNET, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS);
         if (settings.has(Setting.OVERLAY_CIDR)) {
@@ -61,7 +64,10 @@ final class NewHost {
         }
     }
 
-    /** An invitation must also work on a host that cannot run dnsmasq. Peers and containers would otherwise ask a closed port. */
+    /**
+     * Turns DNS off if this host cannot run dnsmasq, unless the user has given the setting dns or dhcp. An invitation
+     * must work on such a host too, and peers and containers would otherwise ask a closed port.
+     */
     void leaveOutImpossibleDns() throws ConfigException {
         if (!settings.isGiven(Setting.DNS) && !settings.isGiven(Setting.DHCP)) {
             ResolverService.obstacle(settings.check(), service).ifPresent(problem -> {
@@ -72,14 +78,17 @@ final class NewHost {
         }
     }
 
-    /** The first host of a private network names it. */
+    /** Uses an explicit public IP as the name of the private network, because its first host names a network. */
     void nameNetwork() {
         settings.values(Setting.PUBLIC_IP).stream()
                 .filter(address -> !address.matches("(?i)none|auto|shared"))
                 .forEach(address -> settings.add(Setting.PRIVATE_NETWORK, address));
     }
 
-    /** Refuses settings that cannot work or would harm something. Then offers to open the firewall, and names what is in the way. */
+    /**
+     * Refuses settings that cannot work or would do harm. Then offers to open the firewall, and prints the remaining
+     * problems of this host.
+     */
     void check(Config config) throws ExitException {
         if (AgentClient.at(config.location()).isRunning()) {
             throw ExitException.unavailable(
@@ -99,7 +108,7 @@ final class NewHost {
             problems = preflight.check(config, service);
         }
         problems.stream()
-                // The start hides a link that no other program has configured.
+                // These errors need no warning, because start() hides unconfigured links from the network managers.
                 .filter(problem -> !service
                         || problem.isNote()
                         || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
@@ -108,19 +117,25 @@ final class NewHost {
                                 + problem));
     }
 
-    /** Without the flag, it asks only if the firewall is in the way. */
+    /**
+     * Offers to open the firewall if it blocks the mesh, or opens it if {@code --open-firewall} is given. Returns
+     * whether the firewall was changed.
+     */
     boolean offerFirewall(Config config, boolean inTheWay) throws ExitException {
         boolean flag = call.has(Options.OPEN_FIREWALL);
         return (flag || inTheWay)
                 && outcome.changedIf(HostFirewall.offer(config, DoctorChecks.underlay(config), flag, questions, out));
     }
 
-    /** For settings that need more openings than those of {@link #check}. A user who has declined is not asked again. */
+    /**
+     * Offers to open the firewall for settings that need more ports than {@link #check} has opened. A user who has
+     * declined the first offer is not asked again.
+     */
     void offerFirewallAgain(Config config) throws ExitException {
         offerFirewall(config, openedFirewall);
     }
 
-    /** An agent runs, although its control socket may be missing for a moment. */
+    /** Records that an agent is restarting, so it counts as running while its control socket is missing. */
     void agentRestarts() {
         restarting = true;
     }
@@ -128,8 +143,8 @@ final class NewHost {
     /**
      * Starts the systemd service and waits for it, or prints the command that starts the agent.
      *
-     * @param needsPeer whether a packet has to pass through the tunnel
-     * @throws ExitException if the agent is not connected in time, with the cause
+     * @param needsPeer whether to wait until a packet has passed through the tunnel
+     * @throws ExitException if the agent is not connected in time; the message names the cause
      */
     void start(Config config, boolean needsPeer) throws ExitException {
         AgentLocation agent = config.location();
@@ -159,7 +174,10 @@ final class NewHost {
         }
     }
 
-    /** The agent of a removed host ends without an error. */
+    /**
+     * Waits until the agent is ready. The agent of a host that was removed from the mesh exits without an error, so
+     * this method reports the removal.
+     */
     private void await(Config config, boolean needsPeer) throws ExitException {
         try {
             new AgentWait(
@@ -176,15 +194,17 @@ final class NewHost {
         }
     }
 
-    /** The mesh works without it, so a failure is only a warning. */
+    /** Connects Docker or Podman to the mesh. A failure is only a warning, because the mesh works anyway. */
     private void connectRuntime(AgentLocation agent) {
-        Runtimes.find().filter(runtime -> !Runtimes.isConnected(runtime)).ifPresent(runtime -> {
-            try {
-                out.println(Runtimes.connect(runtime, AgentClient.at(agent).network(runtime), agent));
-                outcome.changed();
-            } catch (ExitException e) {
-                out.println("warning: " + e.text() + "; to try again: onlink network " + runtime.label() + " --apply");
-            }
-        });
+        var runtime = Runtimes.find().orElse(null);
+        if (runtime == null || Runtimes.isConnected(runtime)) {
+            return;
+        }
+        try {
+            out.println(Runtimes.connect(runtime, AgentClient.at(agent).network(runtime), agent));
+            outcome.changed();
+        } catch (ExitException e) {
+            out.println("warning: " + e.text() + "; to try again: onlink network " + runtime.label() + " --apply");
+        }
     }
 }

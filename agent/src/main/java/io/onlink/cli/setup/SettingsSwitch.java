@@ -18,7 +18,7 @@ import io.onlink.core.status.Progress;
 import java.io.PrintStream;
 import java.util.Optional;
 
-/** Moves this host to new settings: the file, the firewall and the agent. If that fails, it moves them back. */
+/** Applies new settings to the settings file, the firewall and the agent. A failure restores the old settings. */
 final class SettingsSwitch {
     private final Config before;
     private final Config after;
@@ -26,10 +26,10 @@ final class SettingsSwitch {
     private final boolean mayOpenCni;
     private final PrintStream out;
 
-    /** Present if Onlink has opened it, and the new settings need other openings. */
+    /** The firewall is present only if Onlink has opened it before, and the new settings need other openings. */
     private final Optional<HostFirewall> firewall;
 
-    /** Changes nothing yet. */
+    /** Prepares the change of settings. Nothing on the host changes until {@link #run} is called. */
     SettingsSwitch(Config before, Config after, SettingsInUse inUse, PrintStream out) throws ExitException {
         this.before = before;
         this.after = after;
@@ -39,14 +39,20 @@ final class SettingsSwitch {
         this.firewall = Openings.of(before).equals(Openings.of(after)) ? Optional.empty() : opened(after);
     }
 
-    /** The openings are for the whole host, so they follow only the default settings file. */
+    /**
+     * Returns the active firewall if Onlink has opened it. Firewall rules apply to the whole host, so the result is
+     * empty for any settings file but the default file.
+     */
     private static Optional<HostFirewall> opened(Config config) throws ExitException {
         return Undo.exist() && config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString())
                 ? HostFirewall.active(DoctorChecks.underlay(config)).filter(HostFirewall::wasOpened)
                 : Optional.empty();
     }
 
-    /** For an agent that has its settings already, after an edit by hand or an interrupted command. Returns whether it has changed a rule. */
+    /**
+     * Updates the firewall for settings that the agent already uses, after an edit by hand or an interrupted command.
+     * Returns whether a rule was changed.
+     */
     static boolean finishFirewall(Config config, PrintStream out) throws ExitException {
         return opened(config).isPresent()
                 && HostFirewall.offer(config, DoctorChecks.underlay(config), true, question -> "", out);
@@ -57,16 +63,15 @@ final class SettingsSwitch {
     }
 
     /**
-     * The agent has to get as far as it was: ready, or connected.
+     * Applies the edit and restarts the agent. The agent must become ready, and connected if it was connected before.
      *
-     * @param insists whether the change stays if the agent runs, but does not get that far
+     * @param insists whether the new settings stay if the agent runs but does not reach that stage
      */
     void run(SettingsEdit edit, boolean insists) throws ExitException {
         Optional<Progress.Stage> stage =
                 AgentClient.at(before.location()).progress().map(Progress::stage);
-        boolean wasReady =
-                stage.filter(one -> one.compareTo(Progress.Stage.WAITING) > 0).isPresent();
-        // Peers use the old openings until they know of the change.
+        boolean wasReady = stage.isPresent() && stage.get().compareTo(Progress.Stage.WAITING) > 0;
+        // The old ports stay open for now, because peers use them until they learn of the change.
         Openings both = Openings.of(after).and(Openings.of(before));
         edit.apply();
         boolean restarted = false;
@@ -95,16 +100,15 @@ final class SettingsSwitch {
         if (!both.equals(Openings.of(after))) {
             open(Openings.of(after));
         }
-        firewall.ifPresent(one -> {
-            out.println(one.name() + " accepts " + one.describe(Openings.of(after)));
-            after.sharedHttp()
-                    .filter(http -> !before.sharedHttp().equals(Optional.of(http)))
-                    .map(one::warning)
-                    .ifPresent(out::println);
-        });
+        if (firewall.isPresent()) {
+            out.println(firewall.get().name() + " accepts " + firewall.get().describe(Openings.of(after)));
+            if (!after.sharedHttp().equals(before.sharedHttp())) {
+                after.sharedHttp().map(firewall.get()::warning).ifPresent(out::println);
+            }
+        }
     }
 
-    /** Returns what to tell the user. */
+    /** Tries to restore the old settings, and returns a sentence that tells the user the result. */
     private String restore(SettingsEdit edit) {
         if (!edit.changesFile()) {
             return "The file had these settings before this command, so there is nothing to restore.";
@@ -129,7 +133,7 @@ final class SettingsSwitch {
         }
     }
 
-    /** Returns false if there is no agent to restart. */
+    /** Restarts the agent. Returns false if there is no agent to restart, or if systemd fails to restart it. */
     private boolean restart(Config running) {
         return AgentClient.at(running.location()).restart()
                 || (service

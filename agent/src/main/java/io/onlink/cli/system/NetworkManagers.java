@@ -22,12 +22,18 @@ import java.util.TreeSet;
  * that another program has configured.
  */
 public final class NetworkManagers {
-    /** The name of the undo script. The service runs {@link #hideLinks} if the settings are newer than this script. */
+    /**
+     * This is the name of the undo script. The service runs {@link #hideLinks} at its start if this script is missing
+     * or older than the settings.
+     */
     private static final String UNDO = "network-managers";
 
     private NetworkManagers() {}
 
-    /** Whether a manager's file names the link, or the link has an address or a tunnel route of another program. */
+    /**
+     * Returns whether another program has configured the link. That is so if a network manager's file names the link,
+     * or if the link has an IPv4 address or a tunnel route of another program.
+     */
     public static boolean isConfigured(String name, Config config, LinuxKernel kernel) throws KernelException {
         Link link = new RecordingKernel(kernel, kernel, OriginalState.in(config.stateDir()))
                 .dump()
@@ -41,9 +47,12 @@ public final class NetworkManagers {
         return hasOldRoutes || !ManagerFiles.naming(name).isEmpty();
     }
 
-    /** Hides each link of these settings, unless it is hidden already or another program has configured it. */
+    /**
+     * Tells systemd-networkd and NetworkManager to leave the links of the mesh alone. Skips each link that is already
+     * hidden from them, or that another program has configured.
+     */
     public static void hideLinks(Config config) throws ExitException {
-        // The kernel creates tunl0 with a tunnel of any name, and a file for all links would set tunl0 up.
+        // The kernel creates tunl0 beside a tunnel of any name, and a networkd file for all links would set tunl0 up.
         Set<String> links =
                 new TreeSet<>(List.of(Device.PREFIX + "*", ResolverFiles.LINK, Link.FALLBACK, config.tunnel()));
         config.bridge().ifPresent(links::add);
@@ -73,7 +82,10 @@ public final class NetworkManagers {
         Undo.touch(UNDO);
     }
 
-    /** Lets {@code onlink reset} and a purge remove the files that hide links, also those that the user has written. */
+    /**
+     * Writes the script with which {@code onlink reset} or a purge removes the files that hide links from the network
+     * managers. The script also removes such files that the user has written.
+     */
     public static void noteUndo() throws ExitException {
         Undo.note(UNDO, """
                 rm -f /etc/systemd/network/00-onlink-*.network /etc/NetworkManager/conf.d/onlink-*.conf

@@ -13,22 +13,22 @@ import java.util.stream.Stream;
  * can become a command.
  */
 public final class Programs {
-    /** The status of a command that does not exist, as in a shell. */
+    /** A shell returns this exit status for a command that does not exist. */
     private static final int NOT_FOUND = 127;
 
-    /** cloud-init and cron leave out some of the usual directories. */
+    /** The search path gets the usual directories, because cloud-init and cron leave out some of them. */
     private static final String PATH =
             System.getenv().getOrDefault("PATH", "/usr/local/bin") + ":/usr/sbin:/usr/bin:/sbin:/bin";
 
     private Programs() {}
 
-    /** The exit status, and both outputs without the blanks around them. */
+    /** A result has the exit status of a program, and its merged stdout and stderr without surrounding blanks. */
     public record Result(int status, String output) {
         public boolean succeeded() {
             return status == 0;
         }
 
-        /** The output; throws with it unless the program has succeeded. */
+        /** Returns the output of a successful program. Otherwise throws an error that contains the output. */
         public String orThrow(String what) throws ExitException {
             if (!succeeded()) {
                 throw ExitException.unavailable("cannot " + what + ": " + output);
@@ -37,7 +37,7 @@ public final class Programs {
         }
     }
 
-    /** Whether a directory of the search path has this program. */
+    /** Returns whether a directory of the search path has this program. */
     public static boolean exists(String program) {
         return find(program).isPresent();
     }
@@ -55,7 +55,10 @@ public final class Programs {
         return run(Stream.concat(Stream.of(script, name), Stream.of(arguments)).toArray(String[]::new));
     }
 
-    /** Runs a script. It must contain nothing that the agent has supplied as text; {@code ArchitectureTest} lists the callers. */
+    /**
+     * Runs a shell script. The script must contain no text from the agent, which has fewer rights than the caller.
+     * {@code ArchitectureTest} lists the allowed callers.
+     */
     public static Result shell(String script) {
         return run("/bin/sh", "-c", script);
     }
@@ -66,7 +69,7 @@ public final class Programs {
             builder.environment().put("LC_ALL", "C.UTF-8");
             builder.environment().remove("LANGUAGE");
             builder.environment().put("PATH", PATH);
-            // The network of the mesh is for this host's Docker, whatever the user's context says.
+            // Docker commands must reach this host's daemon, even if the user's Docker context names another host.
             builder.environment().remove("DOCKER_CONTEXT");
             builder.environment().put("DOCKER_HOST", DockerNetwork.HOST);
             find(command[0]).ifPresent(file -> builder.command().set(0, file.toString()));

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Installs, starts and asks the systemd service that runs the agent. */
+/** Installs, starts and queries the systemd service that runs the agent. */
 public final class Service {
     public static final String NAME = "onlink";
 
@@ -36,12 +36,12 @@ public final class Service {
             "onlink-users.service");
     private static final Path UNIT_DIRECTORY = Path.of("/etc/systemd/system");
     private static final String CNI_GROUP = "onlink-cni";
-    /** The level in a line of the agent's log. */
+    /** This text marks an error in a line of the agent's log. */
     private static final String ERROR = " ERROR ";
 
     private Service() {}
 
-    /** Whether the service, as it is or once it is installed, reads this settings file. */
+    /** Returns whether the systemd service reads this settings file, now or once the service is installed. */
     public static boolean reads(Path file) {
         return file.equals(ConfigReader.DEFAULT_FILE)
                 && (isInstalled() || (runsSystemd() && archive().isPresent()));
@@ -55,12 +55,15 @@ public final class Service {
         return runsSystemd() && state("LoadState").equals("loaded");
     }
 
-    /** Whether systemd runs the agent, or tries to. */
+    /** Returns whether systemd runs the agent, or is trying to start it. */
     public static boolean isActive() {
         return state("ActiveState").matches("activ.*");
     }
 
-    /** Where this program was unpacked, if that was an archive and the service's sandbox shows the place. */
+    /**
+     * Returns the directory into which Onlink's archive was unpacked. The result is empty if Onlink did not come from
+     * an archive, or if the service's sandbox may hide that directory.
+     */
     private static Optional<Path> archive() {
         return Optional.ofNullable(System.getProperty("onlink.launcher.home"))
                 .filter(home -> home.matches("/(opt|usr|srv)/[\\w./+-]+"))
@@ -68,19 +71,22 @@ public final class Service {
                 .filter(home -> Files.exists(home.resolve("deploy/systemd/onlink.service")));
     }
 
-    /** A property of the service; empty without systemd. */
+    /** Returns a systemd property of the service, or an empty string on a host without systemd. */
     public static String state(String property) {
         Programs.Result result = Programs.run("systemctl", "show", "--property=" + property, NAME);
         return result.succeeded() ? result.output().replaceFirst(".*=", "") : "";
     }
 
-    /** Whether the last agent has ended with an error. The next one may be starting. */
+    /** Returns whether the service's last agent process has failed. The next process may already be starting. */
     public static boolean hasFailed() {
         return hasFailed(Programs.run("systemctl", "show", "--property=Result,SubState,NRestarts", NAME)
                 .output());
     }
 
-    /** systemd resets the result at each automatic restart, but counts those restarts. */
+    /**
+     * Returns whether this output of {@code systemctl show} indicates a failure. The number of restarts counts too,
+     * because systemd resets the result at each automatic restart.
+     */
     static boolean hasFailed(String properties) {
         List<String> lines = properties.lines().toList();
         return lines.contains("Result=exit-code")
@@ -88,18 +94,24 @@ public final class Service {
                         && lines.stream().anyMatch(line -> line.matches("NRestarts=[1-9].*")));
     }
 
-    /** Whether the agent has stopped or failed. Asks once, because the state can change between two questions. */
+    /**
+     * Returns whether the agent has stopped or failed. The method queries systemd only once, because the state can
+     * change between two queries.
+     */
     public static boolean hasEnded() {
         return hasEnded(Programs.run("systemctl", "show", "--property=SubState,Job", NAME)
                 .output());
     }
 
-    /** A restart passes through the state dead, and only its pending job tells it from an end. */
+    /**
+     * Returns whether this output of {@code systemctl show} indicates that the service has ended. A restart also passes
+     * through the state "dead", but it has a pending job.
+     */
     static boolean hasEnded(String properties) {
         return properties.lines().noneMatch(line -> line.matches("SubState=(running|start.*|stop.*)|Job=[1-9].*"));
     }
 
-    /** Why the service cannot run with these settings, and the way out; empty if it can. */
+    /** Returns why the service cannot run with these settings and what to do, or nothing if it can run. */
     public static Optional<String> objection(Config config) {
         return Stream.of(Setting.INSECURE, Setting.KEY_FILE, Setting.RUN_DIR, Setting.STATE_DIR)
                 .filter(setting -> !config.text(setting).equals(setting.defaultText()))
@@ -108,10 +120,10 @@ public final class Service {
                         + "; leave this setting out, or give --config with another file and start the agent yourself");
     }
 
-    /** Installs the units and the command of an archive, unless the service exists. */
+    /** Installs the systemd units and the command {@code onlink} from Onlink's archive, unless the service exists. */
     public static void install(PrintStream out) throws ExitException {
-        Path home = archive().filter(any -> !isInstalled()).orElse(null);
-        if (home == null) {
+        Path home = archive().orElse(null);
+        if (home == null || isInstalled()) {
             return;
         }
         Undo.note(
@@ -135,7 +147,10 @@ public final class Service {
         out.println("installed the service " + NAME + " and " + command);
     }
 
-    /** Empty if a boot starts the unit for the access rules. Units that were copied by hand lack the link for that. */
+    /**
+     * Returns a problem if a boot does not start the unit that writes the access rules. Units that were copied by hand
+     * lack the symbolic link that enables this unit.
+     */
     public static Optional<Problem> accessProblem() {
         return Programs.run("systemctl", "show", "--property=WantedBy", ACCESS_UNIT)
                         .output()
@@ -148,27 +163,25 @@ public final class Service {
                 : Optional.empty();
     }
 
-    /** The files that let the service write the CNI directory. With a chosen subnet, containers wait for it after each boot. */
+    /**
+     * Returns the files that let the service write the CNI directory, each with its text. With an automatic subnet,
+     * each boot also deletes the CNI file, so that containers wait until the agent has its subnet.
+     */
     private static Map<Path, String> cniFiles(Config config) {
-        return config.cni()
-                .map(directory -> {
-                    String path = "\""
-                            + directory
-                                    .toString()
-                                    .replaceAll("[\"\\\\]", "\\\\$0")
-                                    .replace("%", "%%");
-                    return Map.of(
-                            Path.of("/etc/sysusers.d/onlink-cni.conf"),
-                            "g " + CNI_GROUP + " -\n",
-                            Path.of("/etc/tmpfiles.d/onlink-cni.conf"),
-                            "d " + path + "\" 1775 root " + CNI_GROUP + "\n"
-                                    + (config.autoSubnet().isPresent()
-                                            ? "r! " + path + "/" + CniFiles.CONFLIST + "\"\n"
-                                            : ""),
-                            UNIT_DIRECTORY.resolve("onlink.service.d/cni.conf"),
-                            "[Service]\nSupplementaryGroups=" + CNI_GROUP + "\nReadWritePaths=" + path + "\"\n");
-                })
-                .orElse(Map.of());
+        Path directory = config.cni().orElse(null);
+        if (directory == null) {
+            return Map.of();
+        }
+        String path =
+                "\"" + directory.toString().replaceAll("[\"\\\\]", "\\\\$0").replace("%", "%%");
+        return Map.of(
+                Path.of("/etc/sysusers.d/onlink-cni.conf"),
+                "g " + CNI_GROUP + " -\n",
+                Path.of("/etc/tmpfiles.d/onlink-cni.conf"),
+                "d " + path + "\" 1775 root " + CNI_GROUP + "\n"
+                        + (config.autoSubnet().isPresent() ? "r! " + path + "/" + CniFiles.CONFLIST + "\"\n" : ""),
+                UNIT_DIRECTORY.resolve("onlink.service.d/cni.conf"),
+                "[Service]\nSupplementaryGroups=" + CNI_GROUP + "\nReadWritePaths=" + path + "\"\n");
     }
 
     public static boolean lacksCniFiles(Config config) throws ExitException {
@@ -180,7 +193,7 @@ public final class Service {
         return false;
     }
 
-    /** Restarts a running agent, which needs the new group. */
+    /** Lets the service write the CNI directory. Restarts a running agent, which needs the new Unix group for that. */
     public static void allowCni(Config config) throws ExitException {
         if (!lacksCniFiles(config)) {
             return;
@@ -209,7 +222,7 @@ public final class Service {
         Programs.run("systemctl", "try-restart", NAME).orThrow(what);
     }
 
-    /** Starts it now and at every boot. */
+    /** Starts the service now and at every boot. */
     public static void start() throws ExitException {
         Programs.run("systemctl", "enable", "--now", NAME).orThrow("start the service");
         if (state("ConditionResult").equals("no")) {
@@ -218,7 +231,10 @@ public final class Service {
         }
     }
 
-    /** The end of a sentence, with the reason in the service's log. Nothing may follow, because the reason can end with a command. */
+    /**
+     * Returns the end of an error message, with the last error in the service's log. The caller must append nothing,
+     * because that error can end with a command for the user to copy.
+     */
     public static String lastError() {
         return Programs.run("journalctl", "--unit=" + NAME, "--lines=50", "--output=cat")
                 .output()

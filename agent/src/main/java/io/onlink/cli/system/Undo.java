@@ -7,32 +7,33 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * The scripts in {@code /etc/onlink/undo}. Each takes back what a command has changed in the files of another program.
- * {@code onlink reset} runs them, and so does a purge of the package, when the program is gone already.
+ * Manages the scripts in {@code /etc/onlink/undo}. Each script reverts what a command of Onlink has changed in the
+ * files of another program. {@code onlink reset} runs the scripts. So does a purge of the package, when Onlink itself
+ * is already deleted.
  */
 public final class Undo {
     private static final Path DIRECTORY = ConfigReader.DEFAULT_FILE.resolveSibling("undo");
 
     private Undo() {}
 
-    /** Call it before the change, so that an interrupted one is taken back too. */
+    /** Stores the script that reverts a change. Call this first, so that an interrupted change is reverted too. */
     public static void note(String name, String script) throws ExitException {
         HostFiles.update(DIRECTORY.resolve(name), script + "\n");
     }
 
-    /** Gives the script the present time. */
+    /** Sets the modification time of an existing undo script to now. */
     static void touch(String name) {
         Programs.run("touch", "-c", DIRECTORY.resolve(name).toString());
     }
 
-    /** Takes back a change that has failed. */
+    /** Runs one undo script to revert a failed change, and deletes the script if it succeeds. */
     static void run(String name) throws ExitException {
         if (Programs.run("/bin/sh", DIRECTORY.resolve(name).toString()).succeeded()) {
             HostFiles.delete(DIRECTORY.resolve(name));
         }
     }
 
-    /** Whether a command has changed that program. */
+    /** Returns whether an undo script exists for the program of this name, which means that Onlink has changed it. */
     static boolean has(String name) {
         return DIRECTORY.resolve(name).toFile().exists();
     }
@@ -41,7 +42,7 @@ public final class Undo {
         return DIRECTORY.toFile().exists();
     }
 
-    /** Runs and deletes all scripts. One that fails is named, and stays. Returns whether all have succeeded. */
+    /** Runs and deletes all undo scripts, but reports and keeps a script that fails. Returns whether all succeeded. */
     public static boolean runAll(PrintStream out) throws ExitException {
         boolean all = true;
         for (String name : Stream.ofNullable(DIRECTORY.toFile().list())

@@ -10,10 +10,10 @@ import java.util.Set;
 /**
  * A snapshot has everything that gossip knows about the members at one time.
  *
- * @param alive the advertisements of all other members that gossip considers alive, suspects included; several may have
- *     the same name
- * @param left boot ids of members that have announced their leave
- * @param malformed members whose advertisement could not be decoded
+ * @param alive the advertisements of all other members that gossip considers alive, suspects included; several
+ *     members may have the same name
+ * @param left the boot ids of the members that have announced their leave
+ * @param malformed the members whose advertisement could not be decoded
  * @param complete whether another member has sent its complete member list, or there is no other seed to ask
  * @param leaveTokens the secrets that members have revealed to prove their leaves, by boot id, in hexadecimal
  */
@@ -23,7 +23,7 @@ public record MembershipSnapshot(
         List<Malformed> malformed,
         boolean complete,
         Map<Long, String> leaveTokens) {
-    /** This empty snapshot stands in until gossip has reported anything. */
+    /** This empty snapshot is used until gossip delivers its first snapshot. */
     public static final MembershipSnapshot NONE = new MembershipSnapshot(List.of(), Set.of(), List.of(), false);
 
     public MembershipSnapshot {
@@ -33,17 +33,20 @@ public record MembershipSnapshot(
         leaveTokens = Map.copyOf(leaveTokens);
     }
 
-    /** Creates a snapshot in which no leave has a proof. */
+    /** Creates a snapshot in which no member has revealed the secret that proves its leave. */
     public MembershipSnapshot(List<Advertisement> alive, Set<Long> left, List<Malformed> malformed, boolean complete) {
         this(alive, left, malformed, complete, Map.of());
     }
 
-    /** Returns whether the agent that has made this claim has announced its leave, with a valid proof. */
+    /** Returns whether the sender of this advertisement has left the mesh, with a valid proof if it has a node key. */
     public boolean provesLeave(Advertisement claim) {
         return provesLeave(claim.boot(), claim.key());
     }
 
-    /** Returns whether an agent has left. With a node key, its secret must be the one that its boot id is made from. */
+    /**
+     * Returns whether the agent with this boot id has announced that it leaves the mesh. An agent with a node key must
+     * also have revealed the secret from which its boot id is derived.
+     */
     public boolean provesLeave(long boot, Optional<NodeKey> key) {
         if (!left.contains(boot)) {
             return false;

@@ -25,10 +25,13 @@ import java.util.stream.Stream;
 public final class ManagerFiles {
     private static final Path ROOT = Path.of("/");
 
-    /** A file hides those of the same name in later directories. netplan writes to {@code run}. */
+    /** These directories are searched in order, and the first file of each name wins. netplan writes to /run. */
     private static final List<String> PREFIXES = List.of("etc", "run", "usr/local/lib", "usr/lib", "lib");
 
-    /** The start of a setting that has names of links. The files of ifupdown and ifcfg files have no sections. */
+    /**
+     * This pattern matches the start of a setting that can name links. Every line of an ifupdown or ifcfg file matches,
+     * because {@link #lines} starts a line outside any section with a dot.
+     */
     private static final Pattern NAMES =
             Pattern.compile("((Match|NetDev)\\.Name|(connection|match)\\.interface-name)=(?!!)|\\.");
 
@@ -36,14 +39,14 @@ public final class ManagerFiles {
     private static final Pattern HARMLESS =
             Pattern.compile("(Link\\.Unmanaged|Network\\.KeepConfiguration)=(yes|true|on|1)");
 
-    /** Written by networkd when it runs. */
+    /** systemd-networkd writes this file when it runs. */
     private static final Path STATE = Path.of("/run/systemd/netif/state");
 
     private ManagerFiles() {}
 
     /**
-     * The file that lets networkd remove the addresses and nexthop objects of other programs from a link when it
-     * starts. Empty if there is no such file, or if networkd has not run since the boot.
+     * Returns the file that makes systemd-networkd, when it starts, remove the addresses and nexthop objects of other
+     * programs from the link. The result is empty if there is no such file, or if networkd has not run since the boot.
      */
     public static Optional<Path> managing(String link) {
         return !link.isEmpty() && Files.exists(STATE) ? managing(link, ROOT) : Optional.empty();
@@ -53,13 +56,16 @@ public final class ManagerFiles {
         return firstMatch(link, root).filter(file -> lines(file).stream().noneMatch(HARMLESS.asMatchPredicate()));
     }
 
-    /** Whether a file of Onlink hides the link. Onlink writes the files for both managers together. */
+    /**
+     * Returns whether a file of Onlink hides the link from systemd-networkd. The answer also stands for NetworkManager,
+     * because Onlink usually writes the files for both managers together.
+     */
     public static boolean isHidden(String link) {
         Optional<Path> file = firstMatch(link, ROOT);
         return file.isPresent() && file.get().getFileName().toString().matches("[01]0-onlink[-.].*");
     }
 
-    /** The files that configure this link by its name. A file for all links does not count. */
+    /** Returns the network managers' files that name this link. A file that matches all links does not count. */
     public static List<Path> naming(String link) {
         return naming(link, ROOT);
     }
@@ -77,7 +83,7 @@ public final class ManagerFiles {
     }
 
     private static boolean names(List<String> lines, String link) {
-        // NetworkManager describes the links of other programs in profiles that it generates.
+        // A profile that NetworkManager has generated only describes the link of another program.
         if (unmanages(lines) || lines.contains(".nmmeta.nm-generated=true")) {
             return false;
         }
@@ -91,7 +97,7 @@ public final class ManagerFiles {
         return lines.stream().anyMatch(line -> line.matches("Link\\.Unmanaged=(yes|true|on|1)"));
     }
 
-    /** The files of this directory under all prefixes, sorted by their names. */
+    /** Returns the matching files of this directory under /etc, /run and the other prefixes, sorted by name. */
     private static Collection<Path> find(Path root, String directory, String glob) {
         SortedMap<String, Path> files = new TreeMap<>();
         for (String prefix : PREFIXES) {
@@ -104,12 +110,12 @@ public final class ManagerFiles {
         return files.values();
     }
 
-    /** The file that networkd applies to the link, as systemd.network(5) describes. */
+    /** Returns the file that systemd-networkd applies to the link, as systemd.network(5) describes. */
     private static Optional<Path> firstMatch(String link, Path root) {
         for (Path file : find(root, "systemd/network", "*.network")) {
             List<String> lines = lines(file);
-            // Conditions other than the name are not evaluated. Most are for other kinds of link, such as wireless
-            // ones.
+            // Only the condition Name is evaluated. Most other conditions select other kinds of link, such as wireless
+            // links.
             boolean onlyNames = lines.stream().allMatch(line -> !line.startsWith("Match.") || isName(line));
             if (!lines.isEmpty() && matches(lines, link) && (onlyNames || unmanages(lines))) {
                 return Optional.of(file);
@@ -118,7 +124,7 @@ public final class ManagerFiles {
         return Optional.empty();
     }
 
-    /** Each setting as {@code Section.Key=value}. */
+    /** Returns each setting of the file in the form {@code Section.Key=value}. */
     private static List<String> lines(Path file) {
         List<String> settings = new ArrayList<>();
         String section = "";
@@ -141,7 +147,7 @@ public final class ManagerFiles {
         return line.startsWith("Match.Name=");
     }
 
-    /** Without a name, a file matches every link. */
+    /** Returns whether the Name conditions of a networkd file match the link. A file without any matches all links. */
     private static boolean matches(List<String> lines, String link) {
         List<String> names = lines.stream()
                 .filter(ManagerFiles::isName)
@@ -151,7 +157,7 @@ public final class ManagerFiles {
         return names.isEmpty() || names.stream().anyMatch(value -> matches(value, link));
     }
 
-    /** Patterns as in a shell, separated by blanks. An exclamation mark before the first inverts the list. */
+    /** Returns whether the link matches a blank-separated list of shell patterns. A leading "!" inverts the result. */
     private static boolean matches(String patterns, String link) {
         boolean inverted = patterns.startsWith("!");
         return inverted

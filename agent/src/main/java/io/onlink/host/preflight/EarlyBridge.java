@@ -16,7 +16,10 @@ import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.IOException;
 import java.util.List;
 
-/** Creates the bridge at boot, so that guests can attach to it. Its address comes from {@link EarlyWorkloads} or from the agent. */
+/**
+ * Creates the bridge at boot, so that containers and virtual machines can attach to it. {@link EarlyWorkloads} or the
+ * agent adds its address later.
+ */
 public final class EarlyBridge {
     private EarlyBridge() {}
 
@@ -38,7 +41,8 @@ public final class EarlyBridge {
             if (linux.index(bridge).isPresent()) {
                 return bridge + " exists";
             }
-            // A network manager may not configure a link that it has not created.
+            // The bridge of a network manager is left to that manager, which might not configure a link that it has not
+            // created.
             boolean isOurs =
                     usualIsHidden && bridge.equals(Setting.BRIDGE.recommended().orElseThrow());
             if (!isOurs && OriginalState.hasFound(config.stateDir(), bridge)) {
@@ -56,7 +60,10 @@ public final class EarlyBridge {
         }
     }
 
-    /** No guest may become the host's router. If that cannot be ruled out, the bridge stays down until the agent runs. */
+    /**
+     * Makes the bridge ignore IPv6 router advertisements, so that no guest can become the host's router. Returns false
+     * if that fails; the bridge must then stay down until the agent runs.
+     */
     private static boolean refusesRouters(String bridge) {
         String sysctl = ProcFiles.acceptRa(bridge);
         try {

@@ -56,14 +56,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the node IP and creates the tunnel before the agent joins. Each problem has its own error message. */
+/** Finds the node IP and creates the tunnel before the agent joins the mesh. Each problem has its own error. */
 public final class HostSetup {
     private static final Logger LOG = LoggerFactory.getLogger(HostSetup.class);
 
-    /** A destination that no route has. */
+    /** No route has this destination, so an attempt to delete such a route changes nothing. */
     private static final Prefix NOWHERE = Prefix.parse("255.255.255.255/32");
 
-    /** An address for documentation (RFC 5737). The kernel is asked for the route to it, which is the default route. */
+    /** This address is reserved for documentation (RFC 5737), so the route to it is the default route. */
     public static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.1");
 
     private static final int MAX_CARDS = 8;
@@ -73,22 +73,25 @@ public final class HostSetup {
     private final LinuxKernel linux;
     private final OriginalState before;
 
-    /** The host whose route gave the node IP; null if the node IP is set. Kept because resolving a seed may take long. */
+    /**
+     * The node IP was detected from the route to this host. The field is null if the settings give the node IP. The
+     * address is kept because resolving a seed may take long.
+     */
     private @Nullable Ipv4 detectedBy;
 
-    /** The tunnel, if it has another node IP. */
+    /** This field holds the existing tunnel if its local address is not the node IP. */
     private Optional<Link> stale = Optional.empty();
 
-    /** Another ipip link with the node IP, such as the tunnel of an earlier setting. */
+    /** This field holds another ipip link that has the node IP, such as the tunnel of earlier settings. */
     private Optional<Link> duplicate = Optional.empty();
 
-    /** Whether the kernel refuses the tunnel as long as that link exists. */
+    /** This flag is true if the kernel refuses the tunnel while another ipip link has the node IP. */
     private boolean excluded;
 
-    /** The links from which the node IP has moved to its present one. */
+    /** These links had the node IP before it moved to its present link. */
     private List<String> cards = List.of();
 
-    /** Behind shared NAT, all links that have had the node IP, the latest one first. */
+    /** Behind shared NAT, this list names all links that have had the node IP, with the latest link first. */
     private List<String> latestCards = List.of();
 
     private boolean besideRoute;
@@ -100,7 +103,7 @@ public final class HostSetup {
         this.before = before;
     }
 
-    /** The node IP that is set, or the one that fits the seeds. */
+    /** Returns the node IP of the settings, or else detects the node IP from the route to a seed. */
     public Ipv4 nodeIp(List<Seed> seeds) throws ExitException, KernelException {
         if (config.nodeIp().isPresent()) {
             return config.nodeIp().get();
@@ -121,17 +124,20 @@ public final class HostSetup {
                 : source;
     }
 
-    /** Whether packets to the seed have another source than the detected node IP. A VPN would drop packets from the node IP. */
+    /**
+     * Returns whether the route to the seed has another source address than the detected node IP, as with a VPN. Such a
+     * VPN would drop packets from the node IP.
+     */
     public boolean isBesideRoute() {
         return besideRoute;
     }
 
-    /** The host whose route gave the node IP; empty if the node IP is set. */
+    /** Returns the host whose route revealed the node IP, or nothing if the settings give the node IP. */
     public Optional<Ipv4> detectedBy() {
         return Optional.ofNullable(detectedBy);
     }
 
-    /** Checks the settings against this host's addresses. */
+    /** Checks the settings against this host's links and addresses, and returns the settings of tunnel and bridge. */
     public TunnelSettings links(Ipv4 nodeIp, List<Prefix> subnets) throws ExitException, KernelException {
         TunnelSettings links = new TunnelSettings(
                 config.tunnel(),
@@ -159,10 +165,11 @@ public final class HostSetup {
     }
 
     /**
-     * The carriers that the settings select.
+     * Returns the carriers that the settings select. A carrier is a way to send packets to peers, such as plain IPIP or
+     * WireGuard.
      *
-     * @param guarded whether the packet guard can check other carriers than the tunnel, or is off
-     * @throws ExitException if this host cannot have them
+     * @param guarded whether the packet guard is off, or can also check carriers other than plain IPIP
+     * @throws ExitException if this host cannot provide the selected carriers
      */
     public Carriers carriers(TunnelSettings links, boolean guarded, WireGuardKeyPair keys, Neighbours neighbours)
             throws ExitException, KernelException {
@@ -185,7 +192,7 @@ public final class HostSetup {
                 config,
                 links,
                 always || (guarded && config.probe() && linux.hasUdpPorts()),
-                Optional.of(keys).filter(any -> wireGuard),
+                wireGuard ? Optional.of(keys) : Optional.empty(),
                 neighbours));
         if (guarded) {
             return carriers;
@@ -194,19 +201,22 @@ public final class HostSetup {
             throw ExitException.config(
                     "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
-        // Nothing would check the packets of links that an earlier run has left.
+        // The packet guard could not check the extra links that an earlier agent has left, so they are deleted.
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
             throw ExitException.of(failure.errno(), failure.toString());
         }
         return carriers;
     }
 
-    /** Whether only the module fou keeps this host from having the UDP fallback. */
+    /** Returns whether this host would have the fallback to UDP if the kernel module fou were loaded. */
     public boolean waitsForUdp(boolean guarded) {
         return guarded && Selection.usesModule(config, "fou") && !linux.hasUdpPorts();
     }
 
-    /** Rejects an alternative name: the kernel would change the link that has it, such as the underlay. */
+    /**
+     * Rejects a name that is an alternative name (altname) of a link. The kernel would otherwise apply changes to that
+     * link, which may be the underlay.
+     */
     static void checkName(String setting, String name, Links links) throws ExitException, KernelException {
         Optional<String> real = name.isEmpty() ? Optional.empty() : links.realName(name);
         if (real.isPresent() && !real.get().equals(name)) {
@@ -216,8 +226,8 @@ public final class HostSetup {
     }
 
     /**
-     * Rejects a subnet that overlaps a network of the underlay. A single address in the subnet, such as one that keepalived
-     * moves between hosts, is no network, unless it is the node IP.
+     * Rejects a subnet that overlaps a network of the underlay. A single address, such as an address that keepalived
+     * moves between hosts, does not count as a network unless it is the node IP.
      */
     static void checkSubnets(List<Prefix> subnets, Ipv4 nodeIp, Link underlay) throws ExitException {
         for (Prefix subnet : subnets) {
@@ -234,7 +244,8 @@ public final class HostSetup {
     }
 
     /**
-     * Deletes a tunnel that has another node IP, unless other programs use it. The first pass creates it again.
+     * Deletes a tunnel whose local address is not the node IP, unless other programs use the tunnel. The agent then
+     * creates the tunnel again.
      *
      * <p>The kernel can also change the address in place, except for tunl0. If other programs use the link, the error
      * message shows the operator how.
@@ -251,8 +262,8 @@ public final class HostSetup {
     }
 
     /**
-     * Deletes another ipip link with the node IP, unless other programs use it. If it stays, the agent continues if the
-     * kernel allows both: packets to the peers still leave through the tunnel.
+     * Deletes another ipip link that has the node IP, unless other programs use that link. If the link stays, the agent
+     * continues as long as the kernel allows both links, because packets to the peers still leave through the tunnel.
      */
     static void deleteDuplicate(Kernel kernel, TunnelSettings links, StaleTunnel link, boolean excluded)
             throws ExitException, KernelException {
@@ -302,7 +313,9 @@ public final class HostSetup {
         return new ExitException(ExitException.NO_PERMISSION, "cannot write to " + directory + ": " + why);
     }
 
-    /** Creates the tunnel. Without it the agent must not join, because peers would send it packets that it cannot receive. */
+    /**
+     * Creates the tunnel. The agent must not join without a tunnel, because it could not receive packets from peers.
+     */
     public void setUp(Reconciler reconciler, TunnelSettings links) throws ExitException, KernelException {
         if (duplicate.isPresent()) {
             deleteDuplicate(kernel, links, StaleTunnel.of(duplicate.get(), linux, before), excluded);
@@ -314,17 +327,18 @@ public final class HostSetup {
         for (Change change : result.applied()) {
             LOG.info("{} (startup)", change);
         }
-        // A node that also has IPv4 goes on without the link for IPv6, and reports the failure.
+        // A node with an IPv4 subnet continues without the link for IPv6, and reports the failure.
         boolean isolated = links.subnet(Family.IPV4).isEmpty()
                 && result.failures().stream().anyMatch(failure -> failure.change() instanceof Change.WriteDevice);
         if (result.tunnelUp() && !isolated) {
-            result.dump()
-                    .link(config.tunnel())
-                    .filter(link -> !link.kind().equals("ipip"))
-                    .ifPresent(link -> LOG.warn(
-                            "{} is of kind {}, not ipip: it gets the routes, but packets are not encapsulated (for tests only)",
-                            link.name(),
-                            link.kind()));
+            Link tunnel = result.dump().link(config.tunnel()).orElse(null);
+            if (tunnel != null && !tunnel.kind().equals("ipip")) {
+                LOG.warn(
+                        "{} is of kind {}, not ipip: it gets the routes, but packets are not encapsulated"
+                                + " (for tests only)",
+                        tunnel.name(),
+                        tunnel.kind());
+            }
             if (config.guard() != Config.PacketGuard.OFF) {
                 Coexistence.ipipUser(config, result.dump(), linux)
                         .ifPresent(user -> LOG.warn(
@@ -354,7 +368,10 @@ public final class HostSetup {
         }
     }
 
-    /** Tests the permission by deleting a route that does not exist. If the links are complete, nothing else has needed it. */
+    /**
+     * Tests the permission to write routes, by deleting a route that does not exist. If all links were already set up,
+     * no earlier step has needed that permission.
+     */
     private void checkRights() throws ExitException, KernelException {
         Change nothing =
                 new Change.DeleteRoute(Route.plain(NOWHERE, NOWHERE.base().v4()));
@@ -364,7 +381,7 @@ public final class HostSetup {
         }
     }
 
-    /** Stores which link has the node IP, so that a later run can return to it. */
+    /** Stores which link has the node IP, so that the agent can return to that link after a restart. */
     public void rememberCard(FactsFile facts, Dump dump, TunnelSettings links) {
         String present = LinkPlan.underlay(dump, links).map(Link::name).orElse("");
         cards = facts.get(FactsFile.Fact.CARD).stream()
@@ -378,35 +395,42 @@ public final class HostSetup {
     }
 
     /**
-     * The node IP that would be detected now, if it differs from the current one; empty if the node IP is set.
+     * Returns the node IP that would be detected now, if it differs from the current node IP. The result is empty if
+     * the settings give the node IP.
      *
-     * <p>Before another host has answered, the current address may be wrong although it exists: the right one may have been
-     * missing at the start. After that, a node IP that exists gives way only to the address of a link from which it has moved.
+     * <p>Until another host has answered ({@code heard}), the current address may be wrong although it exists, because
+     * the right address may have been missing at the start. Afterwards, a node IP that still exists is replaced only by
+     * the address of a link that had the node IP earlier.
      */
     public Optional<Ipv4> otherNodeIp(Dump dump, TunnelSettings links, boolean heard) throws KernelException {
         Ipv4 target = detectedBy;
-        Optional<Link> card = LinkPlan.underlay(dump, links).filter(any -> heard);
+        boolean confirmed = heard && LinkPlan.underlay(dump, links).isPresent();
         List<Ipv4> onFormerCards = cards.stream()
                 .flatMap(name -> dump.link(name).stream())
                 .flatMap(link -> link.addresses().stream())
                 .map(Link.Address::local)
                 .toList();
-        if (target == null || (card.isPresent() && onFormerCards.isEmpty())) {
+        if (target == null || (confirmed && onFormerCards.isEmpty())) {
             return Optional.empty();
         }
         Optional<Ipv4> source = sourceFor(target, dump, linux);
-        return source.isEmpty()
-                ? source
-                : Optional.of(onCard(source.get(), dump))
-                        .filter(now -> !now.equals(links.nodeIp()) && (card.isEmpty() || onFormerCards.contains(now)));
+        if (source.isEmpty()) {
+            return source;
+        }
+        Ipv4 now = onCard(source.get(), dump);
+        boolean moves = !now.equals(links.nodeIp()) && (!confirmed || onFormerCards.contains(now));
+        return moves ? Optional.of(now) : Optional.empty();
     }
 
-    /** The address that this host has for good and from which it sends to another host. */
+    /** Returns the source address of the route to a host, and prefers a fixed address to a floating address. */
     public static Optional<Ipv4> sourceFor(Ipv4 host, Dump dump, LinuxKernel linux) throws KernelException {
         return linux.sourceFor(host).filter(Ipv4::isUnicast).map(source -> LinkPlan.fixedAddress(dump, source));
     }
 
-    /** Uses the source address of the route to the first seed that resolves, or else of those to peers of the previous run. */
+    /**
+     * Returns the source address of the route to the first seed that resolves. Without such a seed, the routes to the
+     * peers that the agent knew before its restart decide.
+     */
     private Ipv4 detectNodeIp(List<Seed> seeds) throws ExitException, KernelException {
         Optional<SeedLookup.Found> found = new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(seeds);
         if (found.isEmpty()) {
@@ -428,7 +452,10 @@ public final class HostSetup {
         return source;
     }
 
-    /** After a power failure of a whole site, name servers behind the mesh are unreachable until some host starts. */
+    /**
+     * Detects the node IP from the routes to stored peers, which needs no DNS. After a power failure of a whole site,
+     * name servers behind the mesh are unreachable until some host starts.
+     */
     private Ipv4 nodeIpByPreviousPeers() throws ExitException, KernelException {
         Map<Ipv4, Ipv4> sources = new LinkedHashMap<>();
         Dump dump = kernel.dump();
@@ -436,7 +463,7 @@ public final class HostSetup {
             sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
         }
         if (sources.isEmpty()) {
-            // After a leave, only the addresses of the members are left.
+            // After this host has left the mesh, only the addresses of the members are still stored.
             for (Contact member : RejoinFile.read(config.stateDir())) {
                 sourceFor(member.ip(), dump, linux).ifPresent(source -> sources.put(member.ip(), source));
             }
@@ -457,7 +484,7 @@ public final class HostSetup {
         return route.getValue();
     }
 
-    /** The first node of a mesh has no seed. */
+    /** Detects the node IP from the route to the target, for the first node of a mesh, which has no seed. */
     private Ipv4 firstNodeIp(Ipv4 target, Dump dump) throws ExitException, KernelException {
         Ipv4 source = sourceFor(target, dump, linux)
                 .orElseThrow(() -> ExitException.config(
@@ -473,10 +500,11 @@ public final class HostSetup {
     }
 
     /**
-     * Chooses the most frequent source address, and the first host with it. A single peer may have an address from a local
-     * network of this host, such as docker0. A host that is its own source is this host.
+     * Returns the most frequent source address, with the first host that is reached from it. The majority decides
+     * because a single peer may have an address in a local network of this host, such as docker0. A host that is its
+     * own source address is this host, and does not count.
      *
-     * @param sources source address of the route to each host
+     * @param sources the source address of the route to each host
      */
     static Optional<Map.Entry<Ipv4, Ipv4>> mostFrequent(Map<Ipv4, Ipv4> sources) {
         List<Map.Entry<Ipv4, Ipv4>> others = sources.entrySet().stream()

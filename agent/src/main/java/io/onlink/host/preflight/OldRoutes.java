@@ -20,15 +20,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Names the next step while Onlink takes over a running IPIP mesh; see docs/takeover.md. The old routes are other programs' routes
- * through the tunnel into the overlay. The agent never changes them. One thread at a time.
+ * Tells the user the next step while Onlink takes over a running IPIP mesh; see docs/takeover.md. The old routes are
+ * other programs' routes through the tunnel into the overlay. The agent never changes them. Only one thread at a time
+ * may use this class.
  */
 public final class OldRoutes {
     private final Config config;
     private final LinuxKernel kernel;
     private final FactsFile facts;
 
-    /** Reading all routes is costly. So a run repeats it only during a takeover, and when its own routes have changed. */
+    /**
+     * This flag says whether the next check reads all routes of the tunnel. That is costly, so the agent repeats it
+     * only during a takeover, and when its own routes have changed.
+     */
     private boolean watching = true;
 
     private List<Hop> hops = List.of();
@@ -39,7 +43,7 @@ public final class OldRoutes {
         this.facts = facts;
     }
 
-    /** What the user has to know after this pass. */
+    /** Returns what the user has to know about the old routes, after the agent has updated its own routes. */
     public Optional<Problem> check(ReconcileResult pass) throws KernelException {
         watching |= !pass.hops().equals(hops);
         hops = pass.hops();
@@ -83,7 +87,7 @@ public final class OldRoutes {
                                     : ", so the packet guard drops packets from there"))
                     .advise("keep the old routes and 'guard: off' until those hosts run Onlink with these subnets");
         }
-        // The service cannot read the files of NetworkManager and netplan.
+        // The list may be incomplete, because the service may not read the files of NetworkManager and netplan.
         List<Path> files = ManagerFiles.naming(config.tunnel());
         return Code.OTHER_IPIP
                 .note("Onlink has its own route for each old route through " + config.tunnel())
@@ -108,7 +112,10 @@ public final class OldRoutes {
         return "ip route flush root " + overlay + selector(route) + " scope global";
     }
 
-    /** The protocol keeps a command away from the agent's route to the same subnet. */
+    /**
+     * Returns the arguments of {@code ip route} that select an old route. The protocol number keeps the command away
+     * from the agent's route to the same subnet.
+     */
     private String selector(RouteMessage route) {
         return " dev " + Problem.word(config.tunnel()) + " proto " + route.protocol();
     }
