@@ -55,10 +55,12 @@ final class GossipRounds {
         if (until - leavesRepeatedUntil < Timing.PROBE_INTERVAL) {
             return;
         }
-        for (Member left : membership.members.leftSince(leavesRepeatedUntil)) {
-            MemberList.Tombstone tombstone = membership.members.tombstone(left.boot());
-            if (tombstone != null && tombstone.since() - until < 0) {
-                membership.broadcasts.add(left.boot());
+        for (MemberList.Tombstone tombstone : membership.members.tombstones()) {
+            Member member = tombstone.member();
+            boolean due = tombstone.since() - leavesRepeatedUntil >= 0 && tombstone.since() - until < 0;
+            // If the host has returned, a late report of its leave could remove its routes for a moment.
+            if (due && member.state() == State.LEFT && !membership.members.isPresentAt(member.contact())) {
+                membership.broadcasts.add(member.boot());
             }
         }
         leavesRepeatedUntil = until;
