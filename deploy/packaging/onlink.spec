@@ -69,4 +69,10 @@ fi
 
 %postun
 #LIFECYCLE#
-if [ "$1" = 0 ]; then after_removal; fi
+if [ "$1" = 0 ]; then
+    # rpm has no purge, so the removal gives the links back to the network managers.
+    for script in network-managers systemd-network NetworkManager-conf.d; do
+        if [ -e "/etc/onlink/undo/$script" ]; then sh "/etc/onlink/undo/$script" && rm "/etc/onlink/undo/$script"; fi
+    done
+    after_removal
+fi

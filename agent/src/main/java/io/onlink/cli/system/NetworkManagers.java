@@ -10,6 +10,7 @@ import io.onlink.linux.model.Device;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,14 +33,15 @@ public final class NetworkManagers {
 
     /**
      * Returns whether another program has configured the link. That is so if a network manager's file names the link,
-     * or if the link has an IPv4 address or a tunnel route of another program.
+     * or if the link has an address or a tunnel route of another program.
      */
     public static boolean isConfigured(String name, Config config, LinuxKernel kernel) throws KernelException {
         Link link = new RecordingKernel(kernel, kernel, OriginalState.in(config.stateDir()))
                 .dump()
                 .link(name)
                 .orElse(null);
-        if (link != null && !link.foreignAddresses().isEmpty()) {
+        if (link != null
+                && !(link.foreignAddresses().isEmpty() && link.ownAddresses().containsAll(link.ipv6()))) {
             return true;
         }
         boolean hasOldRoutes = name.equals(config.tunnel())
@@ -66,14 +68,18 @@ public final class NetworkManagers {
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }
-        noteUndo();
+        // Both managers read /run too. With a read-only /etc, the service writes the files there after each boot.
+        String root = Files.isWritable(Path.of("/etc")) ? "/etc" : "/run";
+        if (root.equals("/etc")) {
+            noteUndo();
+        }
         for (String link : free) {
             String name = "onlink-" + link.replace("-*", "");
             HostFiles.update(
-                    Path.of("/etc/NetworkManager/conf.d", name + ".conf"),
+                    Path.of(root, "NetworkManager/conf.d", name + ".conf"),
                     "[device-" + name + "]\nmatch-device=interface-name:" + link + "\nmanaged=0\n");
             HostFiles.update(
-                    Path.of("/etc/systemd/network", "00-" + name + ".network"),
+                    Path.of(root, "systemd/network", "00-" + name + ".network"),
                     "[Match]\nName=" + link + "\n[Link]\nUnmanaged=yes\n");
         }
         if (!free.isEmpty()) {

@@ -36,8 +36,8 @@ public final class ManagerFiles {
             Pattern.compile("((Match|NetDev)\\.Name|(connection|match)\\.interface-name)=(?!!)|\\.");
 
     /** With one of these settings, networkd removes nothing that other programs have added to a link. */
-    private static final Pattern HARMLESS =
-            Pattern.compile("(Link\\.Unmanaged|Network\\.KeepConfiguration)=(yes|true|on|1)");
+    private static final Pattern HARMLESS = Pattern.compile(
+            "(Link\\.Unmanaged|Network\\.KeepConfiguration|DHCP(v4)?\\.CriticalConnection)=(yes|true|on|1)");
 
     /** systemd-networkd writes this file when it runs. */
     private static final Path STATE = Path.of("/run/systemd/netif/state");
@@ -53,7 +53,14 @@ public final class ManagerFiles {
     }
 
     static Optional<Path> managing(String link, Path root) {
-        return firstMatch(link, root).filter(file -> lines(file).stream().noneMatch(HARMLESS.asMatchPredicate()));
+        return firstMatch(link, root).filter(file -> !isHarmless(file, root));
+    }
+
+    private static boolean isHarmless(Path file, Path root) {
+        Collection<Path> dropIns = find(root, "systemd/network/" + file.getFileName() + ".d", "*.conf");
+        return Stream.concat(Stream.of(file), dropIns.stream())
+                .flatMap(one -> lines(one).stream())
+                .anyMatch(HARMLESS.asMatchPredicate());
     }
 
     /**

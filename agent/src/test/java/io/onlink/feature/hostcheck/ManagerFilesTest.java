@@ -25,6 +25,7 @@ class ManagerFilesTest {
             [Match];Name=en*;[Network];DHCP=yes         | false
             [Match];Name=*;[Link];Unmanaged=yes         | false
             [Network];KeepConfiguration=yes             | false
+            [DHCP];CriticalConnection=true              | false
             [Match];Name=*;Type=ether;[Network];DHCP=no | false
             [Match];Name=[;[Network];DHCP=no            | false
             ''                                          | false
@@ -62,6 +63,13 @@ class ManagerFilesTest {
     void onlyAFileThatNamesTheTunnelOwnsIt(String name, String lines, boolean owns) throws Exception {
         Path file = write(name, lines);
         assertThat(ManagerFiles.naming("tunl0", root)).isEqualTo(owns ? List.of(file) : List.of());
+    }
+
+    @Test
+    void dropInCanKeepTheConfiguration() throws Exception {
+        write("run/systemd/network/10-netplan.network", "[Match];Name=tunl0");
+        write("etc/systemd/network/10-netplan.network.d/keep.conf", "[Network];KeepConfiguration=yes");
+        assertThat(ManagerFiles.managing("tunl0", root)).isEmpty();
     }
 
     @Test
