@@ -40,8 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** These tests enforce the package structure that docs/internals/architecture.md describes. */
 class ArchitectureTest {
     /**
-     * These are the main classes as the compiler wrote them. The build later rewrites their lambdas, and ArchUnit does
-     * not see what a rewritten lambda does.
+     * These are the production classes as the compiler wrote them. A later build step rewrites their lambdas, and
+     * ArchUnit cannot see what a rewritten lambda does.
      */
     private static final JavaClasses MAIN = new ClassFileImporter()
             .importPath(Main.class
@@ -113,8 +113,8 @@ class ArchitectureTest {
     }
 
     /**
-     * A peer's identity is separate from the way to reach it. These classes must therefore use the endpoints that were
-     * planned for a peer, and not its node IP.
+     * The packages and classes named in this test must use the tunnel endpoint that the agent has chosen for a peer,
+     * and not {@code Peer.nodeIp()}. That address identifies the peer, but the peer may be reached at another one.
      */
     @Test
     void consumersOfThePlanIgnoreNodeIps() {
@@ -157,7 +157,10 @@ class ArchitectureTest {
         assertThat(topLevel().map(JavaClass::getSimpleName)).doesNotHaveDuplicates();
     }
 
-    /** The SWIM package is exempt, because it is one state machine whose parts no other package may use. */
+    /**
+     * A package must have fewer than 25 files. The package of the SWIM gossip protocol is exempt, because it is one
+     * state machine whose parts no other package may use.
+     */
     @Test
     void noFolderIsCrowded() {
         assertThat(topLevel()
@@ -171,7 +174,10 @@ class ArchitectureTest {
                 .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"));
     }
 
-    /** The code that probes paths and chooses fallbacks must also run in the simulation, which has virtual time. */
+    /**
+     * The code that probes the paths to peers and chooses a fallback tunnel type must also run in the simulation tests,
+     * which have a virtual clock and no real network.
+     */
     @Test
     void pathsHaveNoSocketOrClock() {
         noClasses()
@@ -276,9 +282,9 @@ class ArchitectureTest {
     }
 
     /**
-     * Three classes outside the thread package are exempt. LineQueue is in a lower package, and its log writer is a
-     * plain thread, whose failure ends the agent too. MeshApi and PingPage return their asynchronous stages to Router,
-     * which handles their failures.
+     * Three of the listed classes are exceptions outside the package base.thread. LineQueue may not depend on that
+     * package, and writes the log on a plain thread, whose failure still ends the agent. MeshApi and PingPage return
+     * their futures to the HTTP class Router, which handles their failures.
      */
     @Test
     void onlyTheThreadPackageStartsThreadsAndTasks() {
@@ -312,7 +318,7 @@ class ArchitectureTest {
                         "Main.run",
                         "FatalErrors.run",
                         "Resources.close",
-                        // A diagnosis that fails is reported as a problem.
+                        // This method reports an exception in a check of the host to the user as a problem.
                         "HostChecks.check",
                         // These methods drop one packet or request, and report the exception to InputFaults.
                         "GossipSocket.read",
@@ -323,7 +329,8 @@ class ArchitectureTest {
                         "Router.respond",
                         "Requests.answer",
                         "Connection.contain",
-                        // This method keeps the last values of some metrics, and logs the exception.
+                        // If reading some metrics fails, this method keeps their previous values and logs the
+                        // exception.
                         "AgentMetrics.read");
     }
 
@@ -338,7 +345,8 @@ class ArchitectureTest {
     }
 
     /**
-     * The listed classes wait for another process, repeat a command or limit a rate. All other classes wait for events.
+     * Only the classes listed in this test may sleep: they wait for another process, repeat a command or limit a rate.
+     * All other classes wait for events.
      */
     @Test
     void onlyListedClassesSleep() {
@@ -359,7 +367,8 @@ class ArchitectureTest {
     }
 
     /**
-     * No route may depend on the wall clock, because it can jump. The listed classes use it for dates that people read.
+     * Routing decisions must not depend on the wall clock, because it can jump. The classes listed in this test use it
+     * for dates that people read.
      */
     @Test
     void onlyListedClassesReadTheWallClock() {
@@ -379,8 +388,8 @@ class ArchitectureTest {
     }
 
     /**
-     * Only the listed classes pass text to a shell, either directly or later through an undo script. Their arguments
-     * are settings and other parsed values, and never an answer of the agent.
+     * Only the classes listed in this test pass text to a shell, directly or by writing a script that undoes their
+     * changes. That text comes from settings and other parsed values, and never from a response of the agent's API.
      */
     @Test
     void noAnswerOfTheAgentReachesAShell() throws IOException {
@@ -402,7 +411,10 @@ class ArchitectureTest {
                 .containsExactly("Programs", "Undo");
     }
 
-    /** The agent's free-form text may only be printed. Otherwise it could reach a class that runs shell commands. */
+    /**
+     * The command line may only print the free-form text that it gets from the agent's API. Otherwise that text could
+     * reach a class that runs shell commands.
+     */
     @Test
     void textForPeopleIsOnlyPrinted() {
         assertThat(MAIN.get(Printout.class).getMethod("text").getAccessesToSelf())
@@ -427,7 +439,7 @@ class ArchitectureTest {
         }
     }
 
-    /** Returns the sorted names of the source files that call a matching method or constructor. */
+    /** Returns the sorted names of the source files that call a method or constructor that {@code target} accepts. */
     private static Stream<String> users(Predicate<AccessTarget> target) {
         return MAIN.stream()
                 .filter(type ->

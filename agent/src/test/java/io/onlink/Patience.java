@@ -5,8 +5,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.Extension;
 
 /**
- * This class holds the time limit for each wait whose duration a test does not check. The limit is long, because the
- * machine may be busy. JUnit loads this class, which makes the limit the default of {@code await()}.
+ * This class holds the timeout for tests that wait for something but do not check how long it takes. The timeout is
+ * long, because the machine may be busy. JUnit loads this class, which then makes it Awaitility's default timeout.
  */
 public final class Patience implements Extension {
     public static final int SECONDS = 60;

@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/** This table defines every command with its options and its help text. The help keeps this order. */
+/**
+ * This class defines every command with its options and its help text. The help lists the commands in the order of
+ * their definitions here.
+ */
 final class CommandTable {
     private static final String SET_UP = "Set up a mesh";
     private static final String SEE = "See what is going on";

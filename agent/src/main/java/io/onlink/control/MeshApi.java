@@ -38,11 +38,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * This subsystem serves the API pages about other hosts, and answers the same requests from their agents. It exists
- * once this host has joined the mesh with its subnets.
+ * This subsystem serves the pages of the HTTP API that show other hosts, and asks the agents of those hosts for the
+ * data. It also answers such requests from other agents. It exists once this host has joined the mesh with its subnets.
  */
 public final class MeshApi implements Subsystem {
-    /** This many agents are asked about leaves or the mesh's settings, because some may have restarted too. */
+    /**
+     * Up to this many other agents are asked which hosts have left, or which mesh-wide settings they use. One agent is
+     * not enough, because it may have just restarted and know as little as this agent.
+     */
     private static final int WITNESSES = 5;
 
     private static final Response STARTING =
@@ -61,7 +64,7 @@ public final class MeshApi implements Subsystem {
     private final Supplier<Set<String>> otherKeys;
 
     /**
-     * Creates the subsystem, which sends no request yet.
+     * Creates the API for pages about other hosts. The constructor sends nothing to other agents.
      *
      * @param status supplies this host's status
      * @param otherKeys supplies the addresses from which gossip with an unknown key has come in the last hour
@@ -80,7 +83,7 @@ public final class MeshApi implements Subsystem {
         this.requests = new Requests(sender, this::page);
     }
 
-    /** Returns the HTTP endpoints. They answer with the status 503 until {@code api} supplies this subsystem. */
+    /** Returns the HTTP endpoints. They answer with the status 503 as long as {@code api} supplies no instance. */
     static List<Endpoint> endpoints(Supplier<Optional<MeshApi>> api) {
         BiFunction<String, BiFunction<MeshApi, String, CompletionStage<Response>>, Endpoint> later =
                 (path, page) -> new Endpoint(
@@ -127,7 +130,10 @@ public final class MeshApi implements Subsystem {
         requests.listen(messenger);
     }
 
-    /** Once after the join, asks other agents whether silent peers have left while this agent was stopped. */
+    /**
+     * Asks other agents whether the peers that are missing from gossip have left the mesh while this agent was stopped.
+     * This happens only once, after the first reconciliation at which gossip knows all members.
+     */
     @Override
     public void afterPass(PassReport report) {
         if (joined || !report.status().viewComplete()) {
@@ -153,7 +159,10 @@ public final class MeshApi implements Subsystem {
                 .toList();
     }
 
-    /** Returns the mesh-wide settings of some other members, as a {@code KEY=VALUE} line for each member and key. */
+    /**
+     * Asks a few other members for their values of the settings that should be equal on all hosts. The response has a
+     * {@code KEY=VALUE} line for each member and setting.
+     */
     private CompletionStage<Response> sharedSettings() {
         return requests.ask(witnesses(), new Question(Page.REPORT, 0))
                 .map(answers -> answers.thenApply(byBoot -> Response.lines(
@@ -168,7 +177,10 @@ public final class MeshApi implements Subsystem {
                 .orElse(now(BUSY));
     }
 
-    /** Returns the scrape targets, or an error while some are unknown. Prometheus then keeps its present list. */
+    /**
+     * Returns the mesh's hosts as Prometheus scrape targets. Returns an error as long as this host does not know all
+     * members, so that Prometheus keeps its current targets.
+     */
     private Response targets() {
         return roster.isComplete()
                 ? Response.json(TargetsPage.json(roster.members()))

@@ -99,13 +99,19 @@ public final class Daemon {
     private final LoopWatchdog watchdog;
     private final RunControl control;
 
-    /** This public address survives a restart within the process, because the disk may be unable to store it. */
+    /**
+     * This field has the host's detected public address. It is kept in memory when the agent restarts within its
+     * process, because the disk may be unable to store it.
+     */
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
 
-    /** The warning about missing access rules survives a restart within the process, so that a user can see it. */
+    /**
+     * This warning says that the firewall rules for this host's subnets were missing when the agent started. It is kept
+     * when the agent restarts within its process, so that a user can still see it.
+     */
     private Optional<AccessGap> accessGap = Optional.empty();
 
-    /** All phases of the agent's start use these parts. */
+    /** This record bundles the objects that all phases of the agent's startup share. */
     public record Shared(
             Resources resources,
             Subsystems subsystems,
@@ -115,11 +121,14 @@ public final class Daemon {
             Runnable restart,
             AtomicReference<@Nullable Ipv4> foundAddress) {}
 
-    /** These are the parts of a node whose tunnel is up. {@code isNew} says that no earlier start has left peers. */
+    /**
+     * These objects exist once this host's tunnel is up, before it joins the mesh. {@code isNew} says that no earlier
+     * run of the agent has left cached peers or routes.
+     */
     private record Prepared(
             Node node, Services services, Platform.Routing routing, TrafficMetrics traffic, boolean isNew) {}
 
-    /** These are the parts of a node that has joined the mesh. */
+    /** These objects exist once this host has joined the mesh: its route loop, its gossip and its cache of peers. */
     record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
 
     public Daemon(Config config, Version version, Platform platform, boolean renumber) {
@@ -182,7 +191,8 @@ public final class Daemon {
                         Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted, events::stop), history));
             }
             api.open();
-            // The state is flushed before the control socket closes, because commands then assume the agent has ended.
+            // Resources close in reverse order. So the state files are flushed before the control socket closes, which
+            // tells the CLI that the agent has ended.
             resources.add(loaded.memory().directory()::flush);
             loaded.unreachable().install(loaded.kernel());
             EventRouter router =
@@ -221,7 +231,7 @@ public final class Daemon {
         }
     }
 
-    /** Creates the packet guard and the tunnel. */
+    /** Prepares this host for joining the mesh: creates the tunnel, and the packet filter for tunnel traffic. */
     private Prepared prepareHost(Startup startup, Shared shared) throws ExitException, KernelException, IOException {
         List<Prefix> subnets = startup.links().subnets();
         control.addresses(startup.links().nodeIp(), subnets);
@@ -255,7 +265,7 @@ public final class Daemon {
                         && dump.table().routes().isEmpty());
     }
 
-    /** Connects gossip and kernel notifications to the loop, and starts both sources and the subsystems. */
+    /** Joins the mesh: feeds gossip events and kernel notifications into the route loop, and starts the subsystems. */
     private Joined join(Startup startup, Prepared host, ControlApi api, EventRouter router)
             throws KernelException, MembershipException {
         StateDirectory disk = startup.memory().directory();
@@ -297,7 +307,7 @@ public final class Daemon {
         return mesh;
     }
 
-    /** Adds the subsystems that need this node's advertisement. */
+    /** Adds the subsystems that need {@code self}: the name, address and subnets that this host advertises. */
     private void addMemberSubsystems(
             Startup startup,
             Advertisement self,
@@ -328,7 +338,9 @@ public final class Daemon {
         }
     }
 
-    /** Returns the consumer that gives the report of each pass to the metrics, the history and the subsystems. */
+    /**
+     * Returns a callback that gives each route reconciliation's report to the metrics, event history and subsystems.
+     */
     private Consumer<PassReport> observers(
             Startup startup,
             Prepared host,
@@ -387,7 +399,9 @@ public final class Daemon {
                 history);
     }
 
-    /** Starts gossip, and then the subsystems. */
+    /**
+     * Starts gossip first, and then the subsystems (the agent's features), which send their messages through gossip.
+     */
     static void start(Startup startup, Subsystems subsystems, GossipSockets sockets, GossipDriver driver)
             throws KernelException, MembershipException {
         startup.keepSeedsReachable(driver::seeds);
@@ -405,7 +419,10 @@ public final class Daemon {
         }
     }
 
-    /** Returns an observer of passes that ends this start of the agent when the detected node IP has changed. */
+    /**
+     * Returns a callback that checks this host's node IP after each route reconciliation, and ends this run of the
+     * agent if that address has changed.
+     */
     private Consumer<PassReport> watchNodeIp(Startup startup, boolean newHost, GossipIo timer) {
         NodeIpWatch watch = new NodeIpWatch(
                 (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard),

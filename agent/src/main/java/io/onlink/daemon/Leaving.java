@@ -19,7 +19,9 @@ import org.slf4j.LoggerFactory;
  * 202 if something could not be removed.
  */
 final class Leaving {
-    /** Only this many failures are named, because a kernel that refuses one deletion often refuses thousands. */
+    /**
+     * The response lists at most this many failed deletions, because a kernel that refuses one may refuse thousands.
+     */
     private static final int MAX_FAILURES_NAMED = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(Leaving.class);
@@ -28,14 +30,15 @@ final class Leaving {
 
     /** Leaves the mesh and removes this host's routes. */
     static Response member(Startup startup, Subsystems subsystems, Daemon.Joined mesh, Reconciler reconciler) {
-        // No new workload may get an address of this host's subnet.
+        // From now on, no new container or VM may get an address from this host's subnet.
         subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
         startup.memory().leave(startup.keys().keyring());
         mesh.peerCache().keep(List.of());
         startup.register().clear();
         startup.state().surrender();
         mesh.membership().leave();
-        // Probes stop first. They would be sent even without routes, and no IPsec policy would match them then.
+        // Path probes stop before the routes are removed. Otherwise probes would still be sent, and no IPsec policy
+        // would match them any more.
         subsystems.find(PathSubsystem.class).ifPresent(PathSubsystem::close);
         Response response = withdraw(reconciler);
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));

@@ -33,15 +33,17 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
      * Chooses a subnet if necessary. Returns the startup data with this host's subnets, or nothing if the agent has to
      * stop or restart first.
      *
-     * @param renumber whether the host must not simply keep the subnet of its tunnel
+     * @param renumber whether to choose anew even if the tunnel already has a subnet
      */
     Optional<Startup> chooseSubnet(boolean renumber)
             throws ExitException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = loaded.autoSubnet().orElse(null);
-        // The mesh may have given the subnet to another host while this host was no member.
+        // A host that joins by invitation must not just keep its tunnel's subnet: the mesh may have given that subnet
+        // to another host in the meantime.
         boolean newcomer = loaded.memory().isInvited()
                 && loaded.state().seniority(loaded.state().subnets()) == 0;
-        // An agent that was stopped during its search has left the contested subnet on the tunnel.
+        // If the agent gave up its subnet and was stopped before it had chosen a new one, the tunnel still has the old
+        // subnet, which must not be reused unchecked.
         boolean gaveUp = renumber || loaded.state().hasSurrendered();
         if (auto == null || (!gaveUp && !newcomer && auto.inUse().isPresent())) {
             return Optional.of(loaded);
@@ -84,7 +86,10 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
         return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
     }
 
-    /** Restarts the agent if the route to the seed now gives another node IP. Returns whether the agent restarts. */
+    /**
+     * Restarts the agent if the route to the seed host now has a source address other than this host's node IP. Returns
+     * whether the agent restarts.
+     */
     private boolean followsSeed() throws KernelException {
         Optional<Ipv4> other = loaded.host().otherNodeIp(loaded.kernel().dump(), loaded.links(), false);
         other.ifPresent(source -> loaded.followSeed(source, shared.restart()));

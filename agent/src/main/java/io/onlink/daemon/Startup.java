@@ -66,9 +66,9 @@ import org.slf4j.LoggerFactory;
 /**
  * This record has everything that the agent has read and checked before it joins the mesh.
  *
- * @param links the tunnel's settings. With {@code subnet: auto}, they have the first candidate until a subnet is chosen
+ * @param links the tunnel's settings. With {@code subnet: auto}, they have a provisional subnet until one is chosen
  * @param kernel the interface through which the agent makes all changes to the kernel
- * @param original the notes from which {@code onlink cleanup} restores the host's earlier state
+ * @param original the host's settings from before Onlink changed them, which {@code onlink cleanup} restores
  */
 public record Startup(
         Config config,
@@ -89,13 +89,16 @@ public record Startup(
         Optional<AutoSubnet> autoSubnet,
         Encryption.Support encryption,
         UnreachablePrefixes unreachable) {
-    /** Reads all files and finds the node IP. After a failure, the only routes added are stored unreachable ones. */
+    /**
+     * Reads the key and state files, and detects this host's node IP. If that fails, no routes have been added, except
+     * for "unreachable" routes that an earlier run has stored.
+     */
     static Startup load(Config config, Platform platform, Daemon.Shared shared)
             throws ExitException, KernelException, MembershipException {
         Resources resources = shared.resources();
         LinuxKernel linux = resources.add(LinuxKernel.open(config.tunnel()));
         resources.add(platform.lock());
-        // This check comes before the other files, so that a user without permission gets only one error.
+        // The run directory is checked before any state file, so that a user without permission gets only one error.
         HostSetup.prepareRunDir(config.runDir());
         StateDirectory disk = resources.add(StateDirectory.ofAgent(config.stateDir()));
         shared.history().keepIn(disk);
@@ -104,7 +107,8 @@ public record Startup(
         UnreachablePrefixes.restore(config, kernel);
         HostSetup host = new HostSetup(config, kernel, linux, original);
 
-        // The mesh keys say whether the stored members belong to this mesh. The route to a member gives the node IP.
+        // The mesh keys are read first, because they show whether the stored member addresses belong to this mesh. The
+        // node IP is then taken from the route to such a member.
         ListFile<String> fingerprints = ListFile.fingerprints(disk);
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         KeyReloader keys = shared.subsystems().add(keys(config, disk, proofs, shared));
@@ -124,7 +128,8 @@ public record Startup(
         HostRegister register = new HostRegister(
                 ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(shared.history()));
 
-        // The subnets depend on the grant. All later steps depend on the subnets or the node IP.
+        // The subnets are determined only now, because this host's grant (its signed permission to use prefixes) limits
+        // them. All later steps depend on the subnets or the node IP.
 
         NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
         AutoSubnet auto = null;
@@ -173,12 +178,12 @@ public record Startup(
         return startup;
     }
 
-    /** Reads the list of removed hosts, and ends the start if this host is on that list. */
+    /** Reads the list of hosts that were removed from the mesh, and aborts the startup if this host is on that list. */
     private static Exclusions exclusions(StateDirectory disk, KnownNode self) throws ExitException {
         ListFile<Removal> removals = ListFile.removed(disk);
         Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);
         if (exclusions.isRemoved(self)) {
-            // The exit status is 0, as after a leave, so that the service is not started again and again.
+            // The exit status is 0, as after 'onlink leave', so that systemd does not restart the agent forever.
             throw new ExitException(
                     0, "this host was removed from the mesh; to bring it back, run " + Problem.INVITE + " on a member");
         }
@@ -226,7 +231,10 @@ public record Startup(
         }
     }
 
-    /** Reads the keys of past rotations. An unreadable file ends the start, or a retired key would count again. */
+    /**
+     * Reads the mesh keys that key rotations have stored. An unreadable file aborts the startup, because the agent
+     * would otherwise accept a retired key again.
+     */
     private static StoredKeys storedKeys(Config config) throws ExitException {
         Path file = StateFile.KEYS.in(config.stateDir());
         try {
@@ -260,7 +268,10 @@ public record Startup(
                 unreachable);
     }
 
-    /** Restarts the agent, so that it takes its node IP from a route to the seed that appeared after the start. */
+    /**
+     * Restarts the agent, so that {@code source} becomes its node IP. That address is the source address of a route to
+     * the seed host that appeared after the agent had started.
+     */
     void followSeed(Ipv4 source, Runnable restart) {
         LoggerFactory.getLogger(Startup.class)
                 .info(
@@ -271,8 +282,9 @@ public record Startup(
     }
 
     /**
-     * Keeps unreachable routes from covering the seeds. The seed that gave the node IP counts even before gossip has
-     * resolved its name, because the next start would fail without a route to that seed.
+     * Keeps Onlink's "unreachable" routes from covering the addresses of the seed hosts. These include the seed whose
+     * route was used to detect this host's node IP, even before gossip has resolved its name, because the agent's next
+     * start would fail without a route to that seed.
      */
     void keepSeedsReachable(Supplier<Set<Ipv4>> resolved) {
         unreachable.resolvedSeeds(() -> Stream.concat(host.detectedBy().stream(), resolved.get().stream())
@@ -283,7 +295,7 @@ public record Startup(
         return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority(), config.acceptLans());
     }
 
-    /** Creates the node that joins gossip with these subnets. The list is empty while the host chooses a subnet. */
+    /** Creates this host's mesh node, which advertises {@code subnets}: none while the host is still choosing one. */
     Node node(String version, List<Prefix> subnets, Kernel through, Platform.Routing routing) {
         NodeSettings settings = new NodeSettings(
                 new NodeName(config.nodeName()),

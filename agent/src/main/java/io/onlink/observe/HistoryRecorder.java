@@ -28,24 +28,36 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** This class turns the reports of passes into entries of {@code onlink history}. Only the loop's thread uses it. */
+/**
+ * This class turns the report of each round of the agent's main loop into events that {@code onlink history} shows.
+ * Only the thread of that loop uses it.
+ */
 public final class HistoryRecorder {
-    /** A pass adds at most this many entries of a kind and counts the rest, so that older entries survive. */
+    /**
+     * One round of the main loop records at most this many repairs, new route conflicts and resolved conflicts each.
+     * The rest are only counted, so that they do not push older entries out of the history.
+     */
     private static final int MAX_ENTRIES = 16;
 
-    /** A pass records at most this many joins one by one. All peers join at once at the agent's first start. */
+    /**
+     * One round of the main loop records at most this many joining peers individually, and only counts the rest. The
+     * limit is needed because all peers appear at once at the agent's first start.
+     */
     static final int MAX_JOINED = 100;
 
     private final History history;
     private final ChangeAttribution attribution;
     private final MemberEvents events = new MemberEvents();
 
-    /** These are the peers of the last pass, sorted by name. */
+    /** These are the peers from the previous round of the agent's main loop, sorted by name. */
     private List<Peer> peers = List.of();
 
     private final Map<NodeName, Departure> departed = new HashMap<>();
 
-    /** The agent had these peers before its restart. They are kept until gossip has learned all members. */
+    /**
+     * The agent had these peers before its restart. Until gossip has found all members, this map keeps them from being
+     * recorded as newly joined.
+     */
     private final Map<NodeName, Advertisement> previous = new HashMap<>();
 
     private List<Hop> hops = List.of();
@@ -62,12 +74,15 @@ public final class HistoryRecorder {
         stored.forEach(peer -> previous.put(peer.name(), peer));
     }
 
-    /** Returns the counters of the joins, leaves and deaths that this recorder has seen. */
+    /** Returns the counters of the peers that this recorder has seen join, leave or fail. */
     public MemberEvents events() {
         return events;
     }
 
-    /** Records what a pass has changed. {@code now} comes from the clock that {@link ChangeAttribution} uses. */
+    /**
+     * Records the changes that one round of the agent's main loop reports. {@code now} is in nanoseconds, from the same
+     * monotonic clock that {@link ChangeAttribution} uses.
+     */
     public void record(PassReport report, long now) {
         isolation(report.members().guarded() > 0);
         departed.putAll(report.news().departed());
@@ -262,7 +277,10 @@ public final class HistoryRecorder {
         history.addAndLog(What.REPAIRED, peer, text, details);
     }
 
-    /** Returns how another program had left the object of a repair: "missing", "extra" or "changed". */
+    /**
+     * Returns the state of the route or other kernel setting that {@code change} has repaired after another program
+     * altered it: "missing", "extra" or "changed".
+     */
     static String kind(Change change) {
         return switch (change.operation()) {
             case "add" -> "missing";

@@ -10,7 +10,10 @@ import io.onlink.observe.history.HistoryEvent.What;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** This listener writes the changes in the register of hosts to the history and the log. */
+/**
+ * This listener adds an event to {@code onlink history} and to the log when a known host's public key changes, or when
+ * a subnet that was reserved for one host is given to another.
+ */
 public record HostHistory(History history) implements HostRegister.Listener {
     @Override
     public void keyChanged(KnownNode before, KnownNode now) {

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A host with the mesh key sends random bytes and forged messages in valid packets. */
+/**
+ * In this test, a host that has the mesh's shared key sends an agent random bytes and forged gossip messages inside
+ * correctly encrypted packets.
+ */
 @Tag("netns")
 @Timeout(600)
 class MemberGarbageIT {

@@ -120,7 +120,10 @@ class ReplayIT {
         assertThat(mesh.refused("unknown_key") - unknown).isEqualTo(recorded.size());
     }
 
-    /** Returns whether the host's agent has as many keys as {@code keys} has lines, and the same first key. */
+    /**
+     * Returns whether the agent on {@code host} has loaded the key file whose text is {@code keys}, one key per line.
+     * Only the number of keys and the first key are compared.
+     */
     private boolean usesKeys(int host, String keys) {
         String metrics = mesh.net.metrics(host);
         long shown = metrics.lines()

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * This test sends datagrams that hold only a length field with a large value. A careless reader would allocate that
- * much memory.
+ * This test sends an agent UDP datagrams that hold only a length field with a large value. A receiver that trusted the
+ * field would allocate that much memory.
  */
 @Tag("netns")
 @Timeout(600)

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * These tests open connections that are silent, slow, or carry invalid or recorded packets. The agent must close these
- * connections without an answer.
+ * These tests open TCP connections to an agent's gossip port that are silent, slow, or carry invalid or replayed
+ * packets. The agent must close these connections without an answer.
  */
 @Tag("netns")
 @Timeout(600)

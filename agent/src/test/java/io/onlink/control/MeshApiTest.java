@@ -24,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** This test checks which members are asked for a report on their state. Older agents reject such a request. */
+/**
+ * This test checks that an agent requests status reports only from the mesh members that advertise support for them.
+ * Agents of older versions reject such a request.
+ */
 class MeshApiTest {
     private static final Advertisement CURRENT = Claims.offering("b 192.0.2.2 10.42.2.0/24", Feature.REPORTS);
     private static final Advertisement OLDER = Claims.one("c 192.0.2.3 10.42.3.0/24");

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 /** This test compares the table of threads in architecture.md with the threads that the agent's sources start. */
 class ThreadTableTest {
     /**
-     * This pattern matches each way to start a thread that {@code ArchitectureTest} allows. It skips a job that shares
-     * an existing worker.
+     * This pattern matches each way to start a thread that {@code ArchitectureTest} allows. It skips a {@code Job} that
+     * runs on the thread of an existing {@code Worker}.
      */
     private static final Pattern START = Pattern.compile(
             "(?:new (?:Worker|Thread)\\(|new Job\\((?=\")|Worker\\.thread\\(|EventLoops\\.create\\()([^;]*)");
@@ -55,7 +55,7 @@ class ThreadTableTest {
         return threads;
     }
 
-    /** Returns the main source files, except the commands, the build's warm-up and the general thread helpers. */
+    /** Returns the files in src/main/java, except those in the packages cli, daemon.warmup and base.thread. */
     private static List<Path> sourcesOfTheAgent() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
             return files.filter(Files::isRegularFile)

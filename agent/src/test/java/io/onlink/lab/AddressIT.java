@@ -19,7 +19,7 @@ class AddressIT extends OnHosts {
         super(3);
     }
 
-    /** Removes everything from the kernel that a reboot would remove. */
+    /** Simulates a reboot by recreating the host's tunl0, which removes that link's addresses and routes. */
     private void reboot(int host) {
         net.ip(host, "link del tunl0");
         net.ip(host, "link add tunl0 type veth peer name tunl0-far");
@@ -27,7 +27,10 @@ class AddressIT extends OnHosts {
         assertThat(net.routes(host)).isEmpty();
     }
 
-    /** Waits until host 1 has joined host 2. Before the join, the agent would adopt a new address without exiting. */
+    /**
+     * Waits until host 1 has joined host 2. Before it has joined, host 1's agent would react to a change of its IP
+     * address by adopting the new address, and not by exiting.
+     */
     private void awaitJoined() {
         net.awaitMesh(1, 2);
         await().atMost(Netns.SOON).until(() -> net.onlink(1, "status").contains("view      complete"));
@@ -56,7 +59,7 @@ class AddressIT extends OnHosts {
         assertThat(net.routes(2)).isEqualTo(net.routesTo(1, 3));
 
         second.destroyForcibly().waitFor();
-        // The agent may have saved its peers without host 1 in the meantime, so the test restores the full list.
+        // Host 3 may have dropped the dead host 1 from its file of saved peers, so the test restores the earlier file.
         Files.write(net.dir(3).resolve("view"), whole);
         net.cable(3, false);
         reboot(3);
@@ -67,7 +70,7 @@ class AddressIT extends OnHosts {
         assertThat(net.metrics(3)).contains("onlink_members_remembered 2.0\n");
     }
 
-    /** This case occurs after a power failure at a site that reaches its DNS server only through the mesh. */
+    /** A host reboots without DNS after a power failure at a site that reaches its DNS server only through the mesh. */
     @Test
     void hostRebootsWithoutNameService() throws Exception {
         net.agent(1);
@@ -106,7 +109,10 @@ class AddressIT extends OnHosts {
         net.awaitRoutes(2, "10.42.1.0/24 via 172.31.7.77 dev tunl0 onlink\n");
     }
 
-    /** Returns the command of an agent whose only seed is seed.test. The file {@code names} serves as /etc/hosts. */
+    /**
+     * Returns the command line of an agent whose only seed (peer to join through) is the DNS name seed.test. The file
+     * {@code names} serves as the agent's /etc/hosts.
+     */
     private String[] knowing(Path names, int host) throws Exception {
         Path resolver = Files.writeString(
                 work.resolve("resolv.conf"), "nameserver 172.31.7.200\noptions timeout:1 attempts:1\n");
@@ -131,8 +137,8 @@ class AddressIT extends OnHosts {
     }
 
     /**
-     * While eth0 has no address, the route to the seed uses eth1. Once eth0 has its address, the seed can reach both
-     * addresses of the new host.
+     * While the new host's eth0 has no address, its route to the seed (the peer to join through) uses eth1. Once eth0
+     * has its address, the seed can reach both addresses of the new host.
      */
     @ParameterizedTest
     @ValueSource(strings = {"10.42.1.0/24", "auto"})
@@ -163,7 +169,7 @@ class AddressIT extends OnHosts {
 
     @Test
     void numericSeedsNeedNoNameService() throws Exception {
-        // No host has the address of this DNS server, and only DNS queries would be sent to the address.
+        // No host has the address 172.31.7.200, so any packet for it must be a DNS query.
         Path resolver = Files.writeString(work.resolve("resolv.conf"), "nameserver 172.31.7.200\n");
         for (int host = 1; host <= 3; host++) {
             String seeds = "172.31.7.1,172.31.7.2,172.31.7.3";
@@ -188,7 +194,8 @@ class AddressIT extends OnHosts {
             await().atMost(Netns.SOON)
                     .during(Duration.ofSeconds(6))
                     .untilAsserted(() -> assertThat(net.routes(1)).isEqualTo(net.routesTo(2, 3)));
-            // The kernel deletes and restores only the routes that belong to the address itself, and no mesh route.
+            // When eth0's address is deleted and added again, only its connected and local routes change. The mesh
+            // routes (10.42.x.x) must stay.
             assertThat(watch.changes()).noneMatch(line -> line.contains("10.42."));
         }
     }

@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
-/** In these tests, two hosts claim the same subnet. Authorities and their grants decide which host may use it. */
+/**
+ * In these tests, two hosts advertise the same subnet. In some tests, a grant (a certificate that the mesh's authority
+ * has signed) decides which host may use the subnet.
+ */
 class ClaimIT extends OnHosts {
     private static final String STOLEN = """
             10.42.2.0/24 via 172.31.7.3 dev tunl0 onlink
@@ -31,7 +34,10 @@ class ClaimIT extends OnHosts {
                         .contains(line + "\n"));
     }
 
-    /** Signs a grant that allows the host its own subnet. Returns the flag that passes the grant to the agent. */
+    /**
+     * Signs a grant, which is a certificate that permits host N to advertise 10.42.N.0/24. Returns the flag that passes
+     * the grant to the agent.
+     */
     private String grant(int host) throws IOException {
         String text = Netns.onlink(
                 "authority",
@@ -64,8 +70,8 @@ class ClaimIT extends OnHosts {
 
     /**
      * Hosts 1 and 2 have the same subnet, as if they had chosen it while disconnected. Host 2 has a state file that
-     * records its use of access rules, and this record must survive the renumbering. Host 3 had the same subnet too,
-     * and its agent was stopped during {@code onlink renumber}.
+     * records its use of access rules, and this file must survive {@code onlink renumber}, which picks a new subnet.
+     * Host 3 had the same subnet too, and its agent was stopped during that command.
      */
     @Test
     void automaticSubnetsDifferAfterRenumbering() throws Exception {

@@ -13,7 +13,8 @@ import java.io.BufferedReader;
 import java.util.function.BiConsumer;
 
 /**
- * These test cases of {@link GuardOnIpip} change the name, role or master of a device while the tc guard is installed.
+ * These test cases of {@link GuardOnIpip} change a network device while tc filters check the tunnel traffic. They
+ * change its name, its master, or whether it is the configured tunnel.
  */
 final class DeviceChanges {
     private static final GuardTable TABLE = GuardOnIpip.table(0);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** These tests show how real agents treat invalid claims of peers, and routes of other programs. */
+/** These tests show how real agents treat invalid advertisements of peers, and routes of other programs. */
 @Tag("netns")
 @Timeout(600)
 class ForeignIT {
@@ -96,7 +96,8 @@ class ForeignIT {
         net.awaitStatus(1, "routes    1 of 2", "trouble   ip route add 10.42.2.0/24");
         assertThat(net.ip(1, "route show 10.42.2.0/24")).contains("dev eth0 proto static");
 
-        // The agent retries only rarely by now, but deleting the conflicting route triggers a reconciliation.
+        // After six reconciliations the agent retries the refused route only rarely. Deleting the conflicting route
+        // must trigger a retry at once.
         await().atMost(Netns.SOON).until(() -> reconciles() > 6);
         net.ip(1, "route del 10.42.2.0/24 dev eth0");
         await().atMost(10, TimeUnit.SECONDS)

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** These tests check the packet guard that real agents install in nftables. */
+/** These tests check the guard, which is the nftables filter for tunnel traffic that real agents install. */
 class GuardIT extends OnHosts {
     GuardIT() {
         super(2);
@@ -54,8 +54,8 @@ class GuardIT extends OnHosts {
     }
 
     /**
-     * The kernel lists tables in the order of their creation. The list therefore shows the order in which each
-     * reconciliation writes the access rules and the packet guard.
+     * The kernel lists nftables tables in the order of their creation. The list therefore shows that the agent writes
+     * the access rules (table onlink-access) before the filter for tunnel traffic (table onlink).
      */
     @Test
     void accessRulesComeBeforeTheGuard() throws Exception {
@@ -92,7 +92,7 @@ class GuardIT extends OnHosts {
         assertThat(net.ended(2, "nft", "list tables")).contains("onlink-access");
     }
 
-    /** Returns the guard's nftables table on host 1 as text, with the values of its counters masked. */
+    /** Returns host 1's nftables table that filters tunnel traffic as text, with the values of its counters masked. */
     private String table() throws Exception {
         return net.ended(1, "nft", "list", "table", "ip", "onlink")
                 .replaceAll("packets [0-9]+ bytes [0-9]+", "packets N bytes N");

@@ -30,14 +30,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * This program tests the packet guard on a kernel with the ipip module. {@link TunnelGuardIT} runs the program inside
- * such a kernel, with the argument "tc" or "nftables". The program prints one line for each test case, and exits with
- * status 0 if all cases passed.
+ * This program tests the guard (the packet filter for tunnel traffic) on a kernel with the ipip module.
+ * {@link TunnelGuardIT} runs the program inside such a kernel, with the argument "tc" or "nftables". The program prints
+ * one line for each test case, and exits with status 0 if all cases passed.
  */
 final class GuardOnIpip {
     private static final Prefix OWN = Prefix.parse("10.42.1.0/24");
 
-    /** The deeply nested test packet has this many outer IP headers. Without a guard, the kernel removes them all. */
+    /**
+     * A deeply nested IPIP test packet has this many outer IP headers. Without a filter, the kernel strips them all.
+     */
     private static final int HEADERS = 60;
 
     /** Each entry lists the VLAN tags of one test packet, with the outermost tag first. */
@@ -56,7 +58,7 @@ final class GuardOnIpip {
     public static void main(String[] args) throws Exception {
         GuardOnIpip scenario = new GuardOnIpip();
         scenario.hosts.make();
-        // The guard acts in the network namespace of the thread that opens the guard.
+        // The packet filter under test acts in the network namespace of the thread that opens it, so enter host "a".
         Wire.enter(scenario.hosts.of("a"));
         scenario.run(args[0].equals("nftables"));
         System.out.printf("%d passed, %d failed%n", scenario.cases - scenario.failed.size(), scenario.failed.size());
@@ -98,7 +100,8 @@ final class GuardOnIpip {
         for (String host : List.of("a", "b", "c")) {
             hosts.tunnel(host);
         }
-        // These filters and tables stand for those of other programs. Removing the guard must leave them unchanged.
+        // These tc filters and nftables tables simulate those of other programs. Removing Onlink's packet filter must
+        // leave them unchanged.
         hosts.on("a", "tc qdisc add dev eth1 clsact");
         hosts.on("a", "tc filter add dev eth1 ingress protocol ip pref 10 u32 match ip dport 9 0xffff action drop");
         hosts.on("a", "tc filter add dev eth1 egress protocol ip pref 5 u32 match ip dport 9 0xffff action ok");
@@ -136,7 +139,10 @@ final class GuardOnIpip {
         }
     }
 
-    /** Runs the test cases that tc and nftables share. The cases in {@code more} run while the guard is installed. */
+    /**
+     * Runs the test cases that apply to both the tc and the nftables packet filter. {@code before} is the host's filter
+     * configuration without {@code guard}, and {@code more} runs further cases while {@code guard} is installed.
+     */
     private void guarded(Guard guard, String before, Runnable more) {
         String backend = guard.backend();
         check(backend + ": the trial of the kernel leaves nothing and drops nothing", () -> {
@@ -228,7 +234,10 @@ final class GuardOnIpip {
         hosts.remember(texts);
     }
 
-    /** Sends a packet with many nested IPIP headers, and returns a text that says how many host "a" has removed. */
+    /**
+     * Sends host "a" a packet with {@code headers} nested IPIP headers, and checks that the host decapsulates it at
+     * most {@code most} times. Returns the count as text.
+     */
     private String bomb(int headers, int most) throws Exception {
         fence();
         long start = hosts.decapsulated("a");
@@ -319,7 +328,10 @@ final class GuardOnIpip {
         hosts.on("x", "ip link del tag0");
     }
 
-    /** Sends the packets, and checks that the guard drops them and counts the drop under the given reason. */
+    /**
+     * Sends the packets from host {@code from}, and checks that the tc filter {@code guard} drops them and counts a
+     * drop under {@code reason}.
+     */
     private String dropped(TcGuard guard, DropReason reason, String from, List<byte[]> packets) throws Exception {
         hosts.forget();
         long start = guard.counts(false).dropped().get(reason);

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * This class sends streams of IPIP packets between test hosts. The hosts cannot create such packets themselves, because
- * a veth stands in for their tunnel.
+ * their tunl0 is a veth and not a real IPIP tunnel.
  */
 public final class Ipip implements AutoCloseable {
     private static final int BATCHES_A_SECOND = 4;
@@ -24,7 +24,10 @@ public final class Ipip implements AutoCloseable {
         this.net = net;
     }
 
-    /** Starts a stream between workloads of two hosts, which sends the given number of packets four times a second. */
+    /**
+     * Starts a stream of IPIP packets from host {@code from} to host {@code to}. Four times a second, it sends
+     * {@code packets} packets with {@code bytes} bytes of UDP payload each.
+     */
     public void stream(int from, int to, int packets, int bytes) {
         byte[] inner = Packets.udp("10.42." + from + ".5", "10.42." + to + ".5", "x".repeat(bytes));
         String there = "172.31.7." + to;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An isolated host keeps its routes, while the other hosts remove their routes to the isolated host. */
+/** A host that is cut off from all peers keeps its routes to them, while the peers remove their routes to it. */
 @Tag("netns")
 @Timeout(600)
 class IsolationIT {
@@ -25,8 +25,8 @@ class IsolationIT {
                 net.agent(host, "--hold", "1s");
             }
             net.awaitMesh(1, 2, 3, 4);
-            // With so short a hold time, the routes to an agent that starts slowly can vanish for a moment. The test
-            // therefore ignores the log up to this point.
+            // With --hold 1s, the routes to a silent peer expire so soon that the routes to a slowly starting agent can
+            // vanish for a moment. The test therefore ignores the log up to this point.
             int before = net.log(1).length();
             net.cable(1, false);
             net.awaitRoutes(2, net.routesTo(3, 4));
@@ -46,8 +46,8 @@ class IsolationIT {
     }
 
     /**
-     * With a single peer, no majority shows which side has failed. A host must not mistake the failure of its own link
-     * for a silent peer.
+     * A host whose own link is down must keep its route to its only peer. With no other peers to compare with, the host
+     * must not mistake the failure of its own link for a failure of that peer.
      */
     @Test
     void hostWithItsLinkDownKeepsItsRoutes() throws IOException {
@@ -57,7 +57,8 @@ class IsolationIT {
             net.awaitRoutes(1, net.routesTo(2));
             net.awaitRoutes(2, net.routesTo(1));
             net.ip(1, "link set eth0 down");
-            // Once host 2, whose link is up, has removed its route, host 1 has had enough time to remove its own route.
+            // Host 2, whose link is up, removes its route to host 1. By then, host 1 has had enough time to remove its
+            // route to host 2, which it must not do.
             net.awaitRoutes(2, net.routesTo());
             await().atMost(Netns.SOON)
                     .during(Duration.ofSeconds(5))

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** These tests run {@code onlink init}, {@code invite} and {@code join} with real agents, on hosts without systemd. */
 class JoinIT extends OnHosts {
-    /** This is the unreachable route for the overlay. {@code ip -N} prints RTN_UNREACHABLE as 7. */
+    /** This is the route of type "unreachable" for the mesh's address range. {@code ip -N} prints that type as 7. */
     private static final String OVERLAY = "7 10.42.0.0/16 metric 4294967295\n";
 
     JoinIT() {
@@ -58,8 +58,8 @@ class JoinIT extends OnHosts {
         net.awaitRoutes(1, OVERLAY + net.routesTo(2));
         await().atMost(Netns.SOON)
                 .untilAsserted(() -> assertThat(net.onlink(2, "status")).contains("peer      h1  172.31.7.1"));
-        // A repeated join with the same flags would wait for a packet through the tunnel. That case needs real tunnels,
-        // so lab/scenarios/quickstart tests it.
+        // Repeating "onlink join" with the same flags would wait for a packet through the tunnel. That needs real
+        // tunnels, so lab/scenarios/quickstart tests it. Here the repeat has a different flag.
         assertThat(shell(join + " --mtu 1400"))
                 .startsWith("78: onlink: this host already has settings")
                 .contains("mtu: ", ", not 1400");
@@ -106,8 +106,8 @@ class JoinIT extends OnHosts {
         assertThat(net.log(1)).contains("all hosts agree");
         assertThat(shell(command(1, "invite") + " | " + command(2, "join"))).startsWith("0: ");
 
-        // On a busy machine, an agent can be paused for so long that it takes its subnet after a timeout, and not by
-        // the agreement of all hosts. The test therefore retries, and each attempt resembles a reboot.
+        // On a busy machine, an agent can be paused for so long that it takes its subnet after a timeout, and not
+        // because all hosts have agreed. The test therefore retries, and each attempt kills the agent and clears tunl0.
         await().atMost(Netns.SOON.multipliedBy(2)).untilAsserted(() -> {
             Process agent = agent(2);
             await().atMost(Netns.SOON)

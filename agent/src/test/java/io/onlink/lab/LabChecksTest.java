@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** These tests verify the checks that all tests and lab scenarios with real agents share. */
+/** These tests cover the checks that all tests with real agents share, such as the one for logged stack traces. */
 class LabChecksTest {
     @TempDir
     private Path work;

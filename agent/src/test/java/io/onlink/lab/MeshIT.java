@@ -37,7 +37,7 @@ class MeshIT extends OnHosts {
 
     @Test
     void stoppedAgentKeepsRoutesUnlessToldToLeave() throws Exception {
-        // The hold time is longer than this test, so that the routes to a silent peer never expire.
+        // Routes to a silent peer expire after the --hold time. One hour ensures that they outlast this test.
         Process stays = net.agent(1, "--hold", "1h");
         Process leaves = net.agent(2, "--on-stop", "leave");
         net.agent(3, "--hold", "1h");

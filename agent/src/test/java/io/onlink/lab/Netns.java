@@ -51,7 +51,8 @@ public final class Netns implements AutoCloseable {
     private final Map<Integer, List<String>> expectedTraces = new HashMap<>();
 
     /**
-     * Creates hosts whose names derive from the process id. A process can have only one such set of hosts at a time.
+     * Creates test hosts whose namespace names derive from the process id. A process can therefore have only one such
+     * set of hosts at a time.
      */
     Netns(int hosts, Path work) {
         this("ol" + ProcessHandle.current().pid() % 100_000, hosts, work);
@@ -138,8 +139,8 @@ public final class Netns implements AutoCloseable {
     }
 
     /**
-     * Returns Onlink's routes on a host as {@code ip route} prints them. The result omits the unreachable routes for
-     * the subnets of peers.
+     * Returns Onlink's routes on a host as {@code ip route} prints them. The result omits the routes of type
+     * "unreachable" for the subnets of peers.
      */
     public String routes(int host) {
         return ip(host, "-N route show proto 114")
@@ -166,12 +167,15 @@ public final class Netns implements AutoCloseable {
         return routesTo(IntStream.of(hosts).filter(other -> other != host).toArray());
     }
 
-    /** Starts an agent on the host, with every test host as a seed. */
+    /** Starts an agent on the host. Every test host is one of its seeds, the peers that it contacts to join. */
     public Process agent(int host, String... more) throws IOException {
         return agentAs(host, "172.31.7." + host, "10.42." + host + ".0/24", more);
     }
 
-    /** Starts an agent on the host with the given node IP and subnet, and with every test host as a seed. */
+    /**
+     * Starts an agent on the host with the given underlay address ({@code nodeIp}) and subnet. The agent joins the mesh
+     * through any of the test hosts.
+     */
     public Process agentAs(int host, String nodeIp, String subnet, String... more) throws IOException {
         List<String> flags = new ArrayList<>(List.of("--node-ip", nodeIp, "--subnet", subnet));
         StringBuilder seeds = new StringBuilder("172.31.7.1:5114");
@@ -183,7 +187,7 @@ public final class Netns implements AutoCloseable {
         return start(host, agentCommand(host, flags.toArray(String[]::new)));
     }
 
-    /** Returns the command that starts a host's agent, with the host's name and directories. */
+    /** Returns the command that starts a host's agent, with the host's name and its run and state directories. */
     public String[] agentCommand(int host, String... flags) {
         String dir = dir(host).toString();
         List<String> command = new ArrayList<>(List.of(LAUNCHER, "agent", "--node-name", "h" + host));
@@ -231,8 +235,8 @@ public final class Netns implements AutoCloseable {
     }
 
     /**
-     * Runs a command on a host, and returns {@code STATUS: OUTPUT}. The output omits the dates and levels of log lines,
-     * and the warnings about a slow machine.
+     * Runs a command on a host, and returns {@code STATUS: OUTPUT}, where STATUS is the exit status. The output omits
+     * the dates and levels of log lines, and the agent's warnings that are due to a busy machine.
      */
     public String ended(int host, String... command) throws IOException {
         Files.createDirectories(dir(host));
@@ -339,7 +343,9 @@ public final class Netns implements AutoCloseable {
         return run(command.toArray(String[]::new));
     }
 
-    /** Connects a host to the bridge, or disconnects the host. The host's own link stays up. */
+    /**
+     * Connects a host to the underlay bridge that all test hosts share, or disconnects it. The host's eth0 stays up.
+     */
     void cable(int host, boolean plugged) {
         List<String> command = new ArrayList<>(List.of("ip", "-n", tag + "-u", "link", "set", "p" + host));
         command.addAll(plugged ? List.of("master", "br0") : List.of("nomaster"));

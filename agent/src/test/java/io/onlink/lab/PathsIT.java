@@ -8,9 +8,15 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** These tests check how real agents judge the tunnel paths to each other. A bridge connects the tunnel links. */
+/**
+ * These tests check whether real agents correctly report the tunnel paths to each other as working or broken. A bridge
+ * connects the veth links that replace the hosts' tunnels.
+ */
 class PathsIT extends OnHosts {
-    /** An idle host needs at most 15 s to judge a path. ProberTest and OutageTest check that bound in virtual time. */
+    /**
+     * On a machine without load, an agent needs at most 15 s to find out whether a tunnel path works. ProberTest and
+     * OutageTest check that bound in virtual time, so this timeout can be generous.
+     */
     private static final Duration WITHIN = Duration.ofSeconds(60);
 
     PathsIT() {
@@ -66,7 +72,10 @@ class PathsIT extends OnHosts {
         awaitVerdict(2, 1, "ok", WITHIN);
     }
 
-    /** A veth stands in for the tunnel here, so the test itself sends the IPIP packet that the guard must see. */
+    /**
+     * The tunnel is only a veth here, so the test itself sends an IPIP packet with a wrong outer source address for the
+     * receiver's packet filter to drop.
+     */
     @Test
     void wrongOuterSourceIsReported() throws Exception {
         net.joinTunnels();

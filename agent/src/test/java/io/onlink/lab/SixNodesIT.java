@@ -14,12 +14,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** These tests check that a mesh of six hosts follows the changes of one node without deleting other routes. */
+/**
+ * These tests check that, when one of six hosts changes, the others update their routes to it and delete no other
+ * routes.
+ */
 @Timeout(900)
 class SixNodesIT extends OnHosts {
     private static final int N = 6;
 
-    /** These flags delay the periodic resync beyond the test, so that only an event can trigger a repair. */
+    /** These flags delay the agent's periodic route check beyond the test, so only an event can trigger a repair. */
     private static final String[] BY_EVENT = {"--resync", "1h"};
 
     private final Process[] agents = new Process[N + 1];
@@ -51,7 +54,7 @@ class SixNodesIT extends OnHosts {
                     net.routesTo(IntStream.rangeClosed(1, 4)
                                     .filter(h -> h != here)
                                     .toArray()) + "10.42.5.0/24 via 172.31.7.55 dev tunl0 onlink\n");
-            // The agent adds the new route before it deletes the old route.
+            // The agent adds the route via host 5's new address before it deletes the route via the old address.
             assertThat(deletions(host)).containsExactly("Deleted 10.42.5.0/24");
             assertThat(Files.readString(file(host)).lines().filter(line -> line.contains("10.42.5.0/24")))
                     .first()

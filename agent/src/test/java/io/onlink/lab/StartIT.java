@@ -25,7 +25,10 @@ class StartIT extends OnHosts {
         super(1);
     }
 
-    /** Runs an agent that exits by itself. Returns its exit status and output, without the routine start-up lines. */
+    /**
+     * Runs an agent that exits by itself, with {@code prefix} before its command line. Returns its exit status and
+     * output, without the routine start-up lines.
+     */
     private String ended(String prefix, String... flags) throws Exception {
         return endedCommand(prefix + String.join(" ", net.agentCommand(1, flags)));
     }
@@ -72,7 +75,7 @@ class StartIT extends OnHosts {
     void missingIpipModuleIsReported() throws Exception {
         net.ip(1, "link del tunl0");
         if (net.ip(1, "link show").contains(" real0@")) {
-            // This kernel has the ipip module. The module's own link, which Netns has renamed, prevents a second link.
+            // This kernel has the ipip module. Its fallback device, renamed by the test setup, blocks a new ipip link.
             assertThat(ended("", GOOD)).startsWith("69: cannot create the tunnel: ip link add tunl0 type ipip: EEXIST");
             return;
         }
@@ -159,7 +162,7 @@ class StartIT extends OnHosts {
                                 + " outside it, and offer that network with the setting lan\n");
     }
 
-    /** Returns valid flags for an agent with the packet guard turned off. */
+    /** Returns valid flags for an agent whose packet filter for tunnel traffic is turned off. */
     private static String[] withoutGuard() {
         return Stream.concat(Stream.of(GOOD), Stream.of("--guard", "off")).toArray(String[]::new);
     }

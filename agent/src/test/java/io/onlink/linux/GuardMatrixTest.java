@@ -33,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * These tests send twenty kinds of packets to the packet guard of host A. Hosts A, B and C form a mesh, and host X is
- * outside the mesh.
+ * These tests send twenty kinds of packets to the guard of host A, which is its packet filter for tunnel traffic. Hosts
+ * A, B and C form a mesh, and host X is outside the mesh.
  *
  * <p>Host A is 10.99.0.1, with the subnet 10.42.1.0/24 and the LAN 192.168.50.0/24. Host B is 10.99.0.2 with
  * 10.42.2.0/24, and host C is 10.99.0.3 with 10.42.3.0/24.
@@ -64,7 +64,7 @@ class GuardMatrixTest {
             Namespace.run("ip link set wire up");
             Namespace.run("ip link set tunl0 up");
             Namespace.run("ip route add 10.99.0.0/24 dev tunl1");
-            // This table counts the packets that the guard accepts from the tunnel.
+            // This nftables table counts the packets from tunl0 that Onlink's packet filter (the guard) has accepted.
             Namespace.feed("nft -f -", """
                     table ip behind {
                       counter in { }
@@ -104,8 +104,8 @@ class GuardMatrixTest {
     }
 
     /**
-     * Returns whether a packet passes the guard both before and after decapsulation. {@code pieces} are the fragments
-     * of the packet.
+     * Returns whether an IPIP packet passes the tunnel packet filter {@code guard} both before and after decapsulation.
+     * {@code pieces} holds the whole packet or its fragments.
      */
     private static boolean letIn(NftGuard guard, Packets packets, byte[]... pieces) throws Exception {
         long before = dropped(guard);
@@ -291,8 +291,9 @@ class GuardMatrixTest {
     }
 
     /**
-     * When some versions of nft load a saved ruleset, they convert a value in the rule that records the sources of
-     * dropped packets. The guard must still list those sources correctly.
+     * The tunnel packet filter (the guard) has a rule that records the source addresses of dropped packets. Some
+     * versions of nft convert a value in that rule when they load a saved ruleset. The addresses must still be listed
+     * correctly afterwards.
      */
     @Test
     void loadedGuardListsDroppedSources() throws Exception {
@@ -384,7 +385,9 @@ class GuardMatrixTest {
         });
     }
 
-    /** Waits until the guard has counted exactly the given number of packets from host B. */
+    /**
+     * Waits until the tunnel packet filter {@code guard} has counted exactly this many packets received from host B.
+     */
     private static void awaitReceived(NftGuard guard, long packets) {
         await().untilAsserted(() -> assertThat(guard.counts(true).peers())
                 .extractingByKey(Ipv4.parse(B))

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * This test runs six agents and a Prometheus server in network namespaces. Each fault must fire its own alert and no
- * other alert, and every panel of the dashboards must have data.
+ * This test runs six agents and a Prometheus server in network namespaces. Each injected fault must fire its own alert
+ * and no other alert, and every panel of the Grafana dashboards must have data.
  *
- * <p>A bridge connects the hosts' tunnel links, and so stands in for IPIP.
+ * <p>Each host's tunl0 is a veth link here, and a bridge between these links stands in for IPIP.
  */
 @Tag("netns")
 @Timeout(900)
@@ -38,7 +38,10 @@ class LiveMeshIT {
     private static final int WATCHER = AGENTS + 1;
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** A query may return this many series. Six hosts form 30 directed pairs, and a panel has a few series per pair. */
+    /**
+     * A dashboard query may return at most this many time series. Six hosts form 30 directed pairs, and a panel has a
+     * few series per pair.
+     */
     private static final int MOST_SERIES = 100;
 
     private static final Pattern LABEL_VALUES = Pattern.compile("label_values\\((.*), (\\w+)\\)");
@@ -71,7 +74,7 @@ class LiveMeshIT {
         net.close();
     }
 
-    /** Connects the tunnel links of all agents' hosts to one bridge. */
+    /** Connects the veth links that stand in for the hosts' IPIP tunnels to one bridge. */
     private void plugTunnels() {
         String underlay = tag + "-u";
         Netns.run("ip", "-n", underlay, "link", "add", "br1", "type", "bridge");
@@ -87,8 +90,8 @@ class LiveMeshIT {
     }
 
     /**
-     * Waits until the agents of the given hosts have routes to each other. Any earlier scrape would rightly raise
-     * alerts about agents that are absent, or that overload the machine while they start together.
+     * Waits until the given hosts have routes to each other. If Prometheus scraped them earlier, it would rightly raise
+     * alerts about agents that are not up yet, or that overload the machine while they start together.
      */
     private void awaitStarted(int... hosts) {
         for (int host : hosts) {
@@ -145,7 +148,7 @@ class LiveMeshIT {
         awaitWhole(5);
         assertFiredSoFar();
 
-        // Another program keeps deleting routes.
+        // The test acts as another program that keeps deleting Onlink's routes on host 1.
         for (int other : new int[] {2, 3, 4, 5, 2}) {
             net.ip(1, "route del 10.42." + other + ".0/24");
             net.awaitRoutes(1, net.routesTo(2, 3, 4, 5));
@@ -153,7 +156,7 @@ class LiveMeshIT {
         awaitFiring("OnlinkRouteDrift h1");
         assertFiredSoFar("OnlinkRouteDrift h1");
 
-        // Another program replaces one of Onlink's routes.
+        // The test acts as another program that replaces one of Onlink's routes on host 2.
         net.ip(2, "route replace 10.42.3.0/24 dev eth0 proto static");
         awaitFiring("OnlinkRouteConflict h2");
         net.ip(2, "route del 10.42.3.0/24 dev eth0 proto static");
@@ -182,7 +185,7 @@ class LiveMeshIT {
 
         isolateHost5();
 
-        // An agent dies, but its host is up.
+        // The agent of host 5 is killed, but the host stays up.
         agents[5].destroyForcibly().waitFor();
         awaitFiring("OnlinkAgentDown h5");
         assertFiredSoFar(
@@ -215,8 +218,8 @@ class LiveMeshIT {
     }
 
     /**
-     * Disconnects host 5, and later reconnects it. Host 5 must keep its routes, and the other hosts must remove their
-     * routes to host 5. Only the alert about the agent of host 5 may fire.
+     * Disconnects host 5, and later reconnects it. Host 5 must keep its routes to the other hosts, and they must remove
+     * their routes to host 5. The only new alert may be OnlinkAgentDown for host 5.
      */
     private void isolateHost5() throws IOException {
         Set<String> before = prometheus.fired();
@@ -234,8 +237,8 @@ class LiveMeshIT {
         before.add("OnlinkAgentDown h5");
         assertThat(prometheus.fired()).isEqualTo(before);
 
-        // Host 5 is not scraped while it reconnects. A minute in the alert rules is shortened to two seconds here,
-        // which is less than the mesh needs to reconnect.
+        // Host 5 is not scraped while it reconnects, to avoid false alerts: this test shortens each minute in the alert
+        // rules to two seconds, which is less than the mesh needs to reconnect.
         prometheus.scrape(1, 2, 3, 4);
         cable(5, true);
         awaitGuarded(5, 0);
@@ -258,7 +261,10 @@ class LiveMeshIT {
         Netns.run("ip", "-n", underlay, "link", "set", "p" + host, plugged ? "up" : "down");
     }
 
-    /** Waits until the host reports that it keeps the routes of the given number of unreachable peers. */
+    /**
+     * Waits until the host reports that it keeps its routes to exactly {@code peers} unreachable peers, which it does
+     * while it suspects that it is itself cut off.
+     */
     private void awaitGuarded(int host, int peers) {
         String socket = net.dir(host).resolve("onlink.sock").toString();
         await().atMost(SOON)
@@ -269,8 +275,8 @@ class LiveMeshIT {
     }
 
     /**
-     * Drops all tunnel packets from the peer, as a router on the path would. The rule is in the ingress hook, which the
-     * agent's firewall checks do not inspect.
+     * Drops all tunnel packets that {@code host} receives from {@code peer}, as a router on the path would. The
+     * nftables rule is in the ingress hook, which the agent's firewall checks do not inspect.
      */
     private void dropTunnelled(int host, int peer) {
         nft(host, "add table netdev fault");
@@ -286,7 +292,10 @@ class LiveMeshIT {
         Netns.run("ip", "netns", "exec", net.ns(host), "nft", command);
     }
 
-    /** Creates traffic for the dashboards: pings through the tunnels, and IPIP packets for the guard's counters. */
+    /**
+     * Creates traffic for the dashboards: pings through the tunnels, and IPIP packets for the per-peer counters of the
+     * agents' packet filter.
+     */
     private void traffic() throws IOException {
         for (int host = 1; host <= 4; host++) {
             String interval = "0.0" + 2 * host;
@@ -306,7 +315,10 @@ class LiveMeshIT {
         assertThat(Tool.promtool(work, scrape, "check", "metrics")).isEmpty();
     }
 
-    /** The agents serve HTTP over TCP only on their node IPs, so the runbooks' commands must use the Unix socket. */
+    /**
+     * Checks that the curl commands in the alert runbooks work on a host. They must use the agent's Unix socket,
+     * because the agents of this test serve HTTP over TCP only on their underlay addresses.
+     */
     private void runbookCommandsWork() {
         Set<String> asked = AlertRulesTest.runbooks().stream()
                 .flatMap(runbook -> AlertRulesTest.commands(runbook).stream())
@@ -334,8 +346,8 @@ class LiveMeshIT {
     }
 
     /**
-     * Checks that each dashboard query returns data. A panel may be empty only if it explains what an empty result
-     * means. A query that hides zeros may be empty too, because its panel also shows a total.
+     * Checks that each dashboard query returns data. A query may return nothing if its panel has a text for "no value",
+     * or if the query filters out zeros, because its panel then also shows a total.
      */
     private void everyExpressionHasAnAnswer() {
         Set<String> empty = new TreeSet<>();

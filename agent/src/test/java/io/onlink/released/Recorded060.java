@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * This class gives access to recordings of the formats that 0.6.0 has added to the formats in {@link Recorded050}. The
- * README in each directory tells how the files were recorded.
+ * This class gives access to recorded messages and state files in the formats that were new in release 0.6.0.
+ * {@link Recorded050} covers the release before. The README next to the recordings tells how they were made.
  */
 public final class Recorded060 {
     public static final Path WIRE = Recorded.WIRE.resolveSibling("wire-71243628");

@@ -61,7 +61,8 @@ class Released060FormatsTest {
                 .containsOnly(true);
         assertThat(stored.bridges()).isEqualTo(new ContainerBridges(List.of("backend"), List.of("docker0")));
 
-        // The lines about bridges need a kernel, so WorkloadEdgeTest writes those lines.
+        // The state file "workloads" also names container bridges. Finding those needs a kernel, so WorkloadEdgeTest
+        // covers them, and this test compares only the lines that hold settings.
         Dump noLinks = new Dump(List.of(), Table.EMPTY, Set.of(), false, false);
         assertThat(EarlyWorkloads.lines(config, config.subnets(), noLinks, List.of()))
                 .isEqualTo(ListFile.workloads(recorded).last().stream()
@@ -139,7 +140,10 @@ class Released060FormatsTest {
         assertThat(files.json()).isEqualTo(page);
     }
 
-    /** Decodes a recorded advertisement, and checks that this version encodes the same bytes before the signature. */
+    /**
+     * Decodes the named advertisement that was recorded from release 0.6.0, and checks that the current code encodes it
+     * to the same bytes, apart from the trailing signature.
+     */
     private static Advertisement advertisement(String name) throws IOException {
         byte[] signed = Recorded060.advertisement(name);
         Advertisement decoded = AdvertisementCodec.decode(signed);

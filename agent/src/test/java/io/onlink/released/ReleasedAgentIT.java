@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** This test checks from outside that a real agent still has the released pages, metrics and exit statuses. */
+/**
+ * This black-box test checks that a real agent still has the HTTP endpoints, metrics and exit statuses of earlier
+ * releases.
+ */
 @Tag("netns")
 class ReleasedAgentIT {
     @TempDir
@@ -54,7 +57,8 @@ class ReleasedAgentIT {
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).as("after leave").isZero();
 
-            // Only this second agent has DNS, because an agent with DNS soon reports a problem without dnsmasq.
+            // DNS is enabled only in this second run of the agent, because an agent with DNS enabled soon reports a
+            // problem if dnsmasq is not running.
             agent = started(net, "--dns=true", "--access=count");
             assertVerdict(net, 22, "counted");
             await().atMost(Netns.SOON)
@@ -73,7 +77,9 @@ class ReleasedAgentIT {
         }
     }
 
-    /** Replaces the tunnels of both hosts by a veth pair, so that probes pass between the hosts. */
+    /**
+     * Replaces tunl0 on both test hosts by the two ends of a veth pair, so that the agents' probes reach each other.
+     */
     private static void connectTunnels(Netns net) {
         net.ip(1, "link del tunl0");
         net.ip(2, "link del tunl0");
@@ -88,7 +94,7 @@ class ReleasedAgentIT {
 
     private static void assertJsonFields(Netns net) throws Exception {
         await().atMost(Netns.SOON).until(() -> net.onlink(1, "paths").endsWith(": ok\n"));
-        net.ip(1, "route del 10.42.2.0/24"); // The agent repairs the route, and records the repair in its history.
+        net.ip(1, "route del 10.42.2.0/24"); // The agent restores this route, which adds an event to its history.
         assertThat(net.ended(1, "nft", "delete table inet onlink-access")).startsWith("0: ");
         for (String line : Released.names("json.txt")) {
             List<String> words = List.of(line.split(" ", -1));
@@ -100,8 +106,9 @@ class ReleasedAgentIT {
     }
 
     /**
-     * Checks that each command in {@code json-commands.txt} prints the JSON fields that its line lists. A command in
-     * {@code exit-statuses.txt} must have written {@code set.yaml} before.
+     * Checks that each command in {@code json-commands.txt} prints the JSON fields that are listed on its line. The
+     * commands in {@code exit-statuses.txt} must have run before, because one of them creates the settings file
+     * {@code set.yaml}.
      */
     private void assertJsonOfCommands(Netns net) throws Exception {
         for (String line : Released.names("json-commands.txt")) {
@@ -116,7 +123,10 @@ class ReleasedAgentIT {
                 .contains("\"verdict\":\"" + verdict + "\"");
     }
 
-    /** Checks the released lines of the status, which scripts read from a pipe or from the JSON field {@code lines}. */
+    /**
+     * Checks that {@code onlink status} still prints the lines of earlier releases. Scripts read these lines from its
+     * output or from the JSON field {@code lines}.
+     */
     private static void assertStatusLines(Netns net) throws Exception {
         String text = net.onlink(1, "status");
         String json = fetch(net, "socket GET /v1/status.json");
@@ -134,7 +144,7 @@ class ReleasedAgentIT {
 
     private static Object json(Netns net, String source) throws Exception {
         String dir = net.dir(1).toString();
-        // The host lacks this node IP, so that doctor has something to report.
+        // The host does not have the address in --node-ip, so that "onlink doctor" has a problem to report.
         String output = source.equals("doctor")
                 ? net.ended(
                         1,
@@ -176,7 +186,10 @@ class ReleasedAgentIT {
         return agent;
     }
 
-    /** Returns curl's exit status, the body of the page and, on a line of its own, the HTTP status. */
+    /**
+     * Requests {@code page}, such as "socket GET /readyz", from the agent. Returns curl's exit status, the response
+     * body and, on a line of its own, the HTTP status.
+     */
     private static String fetch(Netns net, String page) throws Exception {
         String[] words = page.split(" ", -1);
         String socket = words[0].equals("users") ? "users.sock" : "onlink.sock";

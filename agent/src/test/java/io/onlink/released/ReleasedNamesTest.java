@@ -41,8 +41,8 @@ class ReleasedNamesTest {
             "--(all|apply|brief|check|dry-run|fix|force|grants|json|keep-key|metrics|open-firewall|renew|watch|yes)");
 
     /**
-     * The test does not run the commands that match this pattern. If {@code reset --yes} overlooked the test's unknown
-     * flag, it would reset the machine that runs the tests.
+     * The test that tries each released flag skips the commands that match this pattern. That test adds an unknown flag
+     * to keep a command from acting; if {@code reset --yes} overlooked it, the test machine would be reset.
      */
     private static final Pattern NOT_RUN = Pattern.compile("onlink (authority .*|reset --yes|.* -h|.* --help)");
 
@@ -53,13 +53,13 @@ class ReleasedNamesTest {
     private Path directory;
 
     /**
-     * Each command gets a released flag and an unknown flag, which keeps the command from acting. The command must
-     * object to the unknown flag only. The commands of the authority have no settings, and AuthorityCommandTest uses
-     * all their flags.
+     * Checks that each command still accepts the flags of earlier releases. Each run gets one such flag and an unknown
+     * flag, which keeps the command from acting. The command must object to the unknown flag only. The subcommands of
+     * {@code onlink authority} are skipped: they take no agent settings, and AuthorityCommandTest uses all their flags.
      *
      * <p>A command that overlooks the unknown flag must not change this machine either. {@code names} and
-     * {@code forget} need an agent, and the run directory has no agent. {@code set} and {@code unset} get a file of
-     * their own and {@code --dry-run}. {@code bridge} finds neither settings nor state.
+     * {@code forget} need a running agent, and find none. {@code set} and {@code unset} get a temporary settings file
+     * and {@code --dry-run}. {@code bridge} finds neither settings nor state files.
      */
     @Test
     void commandsAndOptions() throws IOException {
@@ -97,7 +97,8 @@ class ReleasedNamesTest {
                                     : directory.resolve("value").toString());
                 }
                 arguments.add("--never-released=1");
-                // With --json, the printed JSON object repeats the error, so the filter skips the object.
+                // With --json, the error is printed a second time as a JSON object, so lines that start with "{" are
+                // skipped.
                 assertThat(run(arguments, ExitException.CONFIG).lines())
                         .filteredOn(error -> error.contains("no such flag") && !error.startsWith("{"))
                         .as(line)
@@ -115,9 +116,9 @@ class ReleasedNamesTest {
         assertThat(names).containsAll(Released.names("commands.txt"));
     }
 
-    /** Adds a command to {@code names}, with the options and subcommands that its help lists. */
+    /** Adds to {@code names} the command {@code onlink WORDS}, and the options and subcommands that its help lists. */
     private void addCommand(List<String> names, List<String> words) {
-        // The help lists the options, then the groups of commands under their headings, and then the examples.
+        // The output of --help lists the options, then the subcommands in groups with headings, and then examples.
         String[] help = help(words).split("\nExamples:\n", 2)[0].split("\n\n[A-Z][a-z ]+:\n", 2);
         String command = String.join(" ", words);
         names.add(("onlink " + command).strip());
@@ -141,7 +142,7 @@ class ReleasedNamesTest {
         return run(arguments, 0);
     }
 
-    /** Runs a command that must end with this status, and returns all that it prints. */
+    /** Runs {@code onlink} with the arguments, checks its exit status, and returns its stdout and stderr together. */
     private String run(List<String> arguments, int expectedStatus) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         InputStream in = System.in;
@@ -213,8 +214,8 @@ class ReleasedNamesTest {
     }
 
     /**
-     * These JSON fields appear only in states that {@link ReleasedAgentIT} does not reach, so the test looks for them
-     * in the source of the class that writes them.
+     * The JSON fields in {@code json-rare.txt} appear only in agent states that {@link ReleasedAgentIT} does not reach,
+     * so this test looks for their names in the source code of the classes that write them.
      */
     @Test
     void rareJsonFields() throws IOException {
@@ -222,15 +223,18 @@ class ReleasedNamesTest {
     }
 
     /**
-     * These labels of {@code onlink status} appear only in states that {@link ReleasedAgentIT} does not reach, so the
-     * test looks for them in the source of the class that writes them.
+     * The labels in {@code status-rare.txt} appear in {@code onlink status} only in agent states that
+     * {@link ReleasedAgentIT} does not reach, so this test looks for them in the source code that prints them.
      */
     @Test
     void rareStatusLabels() throws IOException {
         assertInSources("status-rare.txt", "fact");
     }
 
-    /** Checks a list in which each line has a class and names. The class must pass each name to one of the methods. */
+    /**
+     * Checks the file {@code list}, in which each line has a class name followed by strings. The source code of that
+     * class must pass each string to a method whose name matches the regular expression {@code methods}.
+     */
     private static void assertInSources(String list, String methods) throws IOException {
         for (String line : Released.names(list)) {
             List<String> words = List.of(line.split(" ", -1));
@@ -275,7 +279,10 @@ class ReleasedNamesTest {
         assertThat(names).containsAll(Released.names("metrics.txt"));
     }
 
-    /** Ansible silently ignores a variable of the inventory that no task reads. */
+    /**
+     * Ansible silently ignores an inventory variable that no task reads, so the role must still use each variable of
+     * earlier releases.
+     */
     @Test
     void ansibleRoleReadsItsVariables() throws IOException {
         Path role = Path.of("..", "deploy", "ansible", "roles", "onlink");

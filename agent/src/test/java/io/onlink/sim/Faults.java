@@ -62,8 +62,9 @@ final class Faults {
     }
 
     /**
-     * Switches a host off, restarts all other agents, and then starts a new host. All host names of this simulation
-     * have the same hash, so the new host tries to take the subnet of the host that is off.
+     * Switches a host off, restarts all other agents, and then starts a new host. A host derives its preferred subnet
+     * from the hash of its name, and all names have the same hash here, so the new host tries to take the subnet of the
+     * host that is off.
      */
     private void newHostDuringOutage() {
         SimHost off = world.hosts().get(1);
@@ -81,8 +82,8 @@ final class Faults {
     }
 
     /**
-     * Cuts off the last host for 90 s, so that the members declare it dead. The host has to rejoin by itself, because
-     * no member can contact it behind its NAT router.
+     * Cuts the highest-numbered host off from all others for 90 s, so that they declare it dead. The host has to rejoin
+     * by itself, because no member can contact it behind its NAT router.
      */
     private void cutLastHome() {
         SimHost last = world.hosts().get(world.hosts().size() - 1);
@@ -106,7 +107,7 @@ final class Faults {
         });
     }
 
-    /** Ends the remaining faults and starts all hosts that were not removed. */
+    /** Ends the remaining faults, and starts all hosts except those that were taken out of the mesh for good. */
     private void endAll() {
         world.log(() -> "all faults end");
         endings.forEach(Runnable::run);
@@ -121,13 +122,16 @@ final class Faults {
         return world.time().now() >= world.plan().faultsEnd();
     }
 
-    /** Ends a fault after a random delay, which is mostly short, and at {@link Plan#faultsEnd} at the latest. */
+    /**
+     * Runs {@code ending}, which ends a fault, after a random delay that is mostly short, and at {@link Plan#faultsEnd}
+     * at the latest.
+     */
     void scheduleEnd(Runnable ending) {
         long longest = List.of(1L, 5L, 40L, 150L).get(random.nextInt(4)) * SECOND;
         scheduleEnd(random.nextLong(longest / 20, longest), ending);
     }
 
-    /** Ends a fault after the given time, and at {@link Plan#faultsEnd} at the latest. */
+    /** Runs {@code ending}, which ends a fault, in {@code nanos} ns, and at {@link Plan#faultsEnd} at the latest. */
     void scheduleEnd(long nanos, Runnable ending) {
         boolean[] over = {false};
         Runnable once = () -> {

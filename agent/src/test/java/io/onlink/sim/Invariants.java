@@ -17,13 +17,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * This class checks the invariants that must hold during a simulation. All times are virtual.
+ * This class checks the invariants that must hold during a simulation of a mesh. All times are virtual.
  *
- * <p>"Healthy" means: an agent that runs and is not paused; a path that is open both ways; a kernel that only the agent
- * has changed; a network that loses at most a fifth of the packets and delays them by at most 300 ms.
+ * <p>An agent is "healthy" while it runs and is not paused, a path while it is open both ways, a kernel while only the
+ * agent has changed it, and the network while it loses at most a fifth of the packets and delays them by at most
+ * 300 ms. A "claim" is what a host advertises: its name, address and subnets. A "view" is an agent's list of members.
+ * The "guard" is the packet filter for tunnel traffic. A "carrier" is a tunnel type (IPIP, UDP, WireGuard), and a
+ * "standby route" serves only to probe a tunnel type that is not in use. A "placeholder" is the dummy address that
+ * identifies a host behind shared NAT. A "lasting" host is not ephemeral. The setting {@code hold} is the time for
+ * which routes to a lost peer are kept.
  *
- * <p>I2, I8 and I13 check the table of {@link io.onlink.core.mesh.member.PeerState}. I2 checks that routes are removed,
- * and I8 checks that routes stay.
+ * <p>I2, I8 and I13 check the rules in the comment of {@link io.onlink.core.mesh.member.PeerState}. I2 checks that
+ * routes to a peer are removed in time, and I8 checks that they are not removed too early.
  *
  * <ul>
  *   <li>I1: two hosts have exactly the routes to one another after they have been healthy, and connected with one
@@ -95,7 +100,7 @@ final class Invariants {
     private static final long SETTLING_LIMIT = HOLD + 45 * SECOND;
     private static final Prefix UNDERLAY = Prefix.parse("172.16.0.0/16");
 
-    /** A watcher receives the changes that an agent makes to its host. */
+    /** A watcher is told of changes to one host's simulated kernel and packet filter, and of violated invariants. */
     interface Watcher extends ModelKernel.Watcher, ModelGuard.Watcher {
         @Override
         void violated(String what);
@@ -140,7 +145,9 @@ final class Invariants {
         }
     }
 
-    /** Records that a malicious member has sent false messages, which may cause routes to hosts that do not exist. */
+    /**
+     * Records that a malicious member has just sent false gossip, which may cause routes to hosts that do not exist.
+     */
     void falseMessageSent() {
         lastFalseMessage = now();
     }
@@ -154,7 +161,10 @@ final class Invariants {
         return world.time().now();
     }
 
-    /** Checks that an agent knows all healthy peers when it first considers its list of members complete (I12). */
+    /**
+     * Checks invariant I12: when the agent of {@code host} first considers its list of members complete, the list
+     * ({@code known}) contains all healthy peers.
+     */
     void firstCompleteView(SimHost host, Set<NodeName> known) {
         if (!world.plan().broken() && world.network().isConnectedFor(RECOVERY)) {
             world.hosts().stream()
@@ -174,7 +184,10 @@ final class Invariants {
         }
     }
 
-    /** Checks that the subnet that a host has just chosen is free. The host has not yet created its tunnel. */
+    /**
+     * Checks that no other host has or routes the subnet that {@code host} has just chosen for itself. The call comes
+     * before {@code host} creates its tunnel link.
+     */
     void subnetChosen(SimHost host, Prefix subnet) {
         chosenAt.put(host, now());
         subnetChecks.chosen(host, subnet, other -> couldObject(other, host));
@@ -189,8 +202,8 @@ final class Invariants {
                 violated("I14: " + host + " chooses " + subnet + ", but " + other + " has " + other.subnets);
             }
             other.kernel.gateways().forEach((dst, gateway) -> {
-                // A route that a fault has redirected leads to no host, so it reserves no subnet. The /32 route for
-                // probes to an absent host reserves no subnet either.
+                // Two kinds of routes do not show that a subnet is in use: a route whose gateway a simulated fault has
+                // forged, and a /32 route that exists only to probe an unreachable host.
                 if (subnet.overlaps(dst)
                         && !dst.isSingleAddress()
                         && !gateway.equals(host.ip)
@@ -262,7 +275,9 @@ final class Invariants {
         };
     }
 
-    /** Checks the invariants after each change of an IPsec state or policy. Only agents make such changes. */
+    /**
+     * Checks the invariants after each change of an IPsec state or policy on the host. Only agents make such changes.
+     */
     void ipsecChanged(SimHost host) {
         world.log(() -> host + " has IPsec policies: " + host.ipsec.policies().size() + ", states: "
                 + host.ipsec.states().size());
@@ -276,7 +291,7 @@ final class Invariants {
         encryptionChecks.changed(host);
     }
 
-    /** Tells the checks that a host has lost all kernel state. */
+    /** Tells the packet filter checks and the encryption checks that the host has lost all kernel state. */
     void rebooted(SimHost host) {
         guardChecks.changed(host, false);
         encryptionChecks.rebooted(host);
@@ -315,7 +330,10 @@ final class Invariants {
         }
     }
 
-    /** Returns the hosts that form a routing loop for the prefix, or an empty set if there is no loop. */
+    /**
+     * Follows the routes to {@code dst} from host to host, beginning at {@code start}. Returns the visited hosts if the
+     * routes run into a loop, and otherwise an empty set.
+     */
     private Set<SimHost> loop(SimHost start, Prefix dst) {
         Set<SimHost> seen = new LinkedHashSet<>();
         SimHost at = start;
@@ -330,8 +348,9 @@ final class Invariants {
     }
 
     /**
-     * Checks for routing loops that persist. Two false claims can make two hosts route a prefix without an owner to one
-     * another, if each host knows only one claim. Such a loop ends when both hosts know both claims.
+     * Checks that no route of the host leads into a routing loop that persists. A short loop is allowed: if false
+     * advertisements assign an unowned prefix to two hosts, each may route it to the other until both hosts have
+     * received both advertisements.
      */
     private void checkLoops(SimHost host) {
         for (Prefix dst : host.kernel.gateways().keySet()) {
@@ -357,7 +376,7 @@ final class Invariants {
         return Objects.requireNonNull(host.agent);
     }
 
-    /** Returns whether a healthy seed has a healthy path to both hosts. */
+    /** Returns whether some gossip seed has had a running agent and working paths to both hosts for at least 30 s. */
     private boolean shareHealthySeed(SimHost a, SimHost b) {
         return world.hosts().subList(0, world.plan().seedHosts()).stream()
                 .anyMatch(seed -> seed.agentHealth.healthyFor(now()) >= RECOVERY
@@ -365,7 +384,9 @@ final class Invariants {
                         && (seed == b || world.network().path(b, seed).healthyFor(now()) >= RECOVERY));
     }
 
-    /** Records since when the peer has not answered the host at all, and since when not through the tunnel. */
+    /**
+     * Records since when {@code peer} has not answered {@code host}, separately for the underlay and for the tunnel.
+     */
     private void recordAnswers(SimHost host, SimHost peer) {
         List<SimHost> pair = List.of(host, peer);
         record(silentSince, pair, world.network().answers(host, peer));
@@ -429,7 +450,8 @@ final class Invariants {
             return;
         }
         long downFor = peer.agentHealth.unhealthyFor(now());
-        // A host that was cut off from the peer's last start until its leave still has the peer's earlier claim.
+        // A host that was cut off from the peer from the peer's last start until the peer left the mesh does not know
+        // of the leave. It still has the advertisement from the peer's previous run.
         boolean knowsOfLeave =
                 peer.left && agentOf(host).knowsBoot(peer.leftBoot) && couldPassOnLeave(host, peer, downFor + RECOVERY);
         boolean silent = durationOf(silentSince, host, peer) > DETECTION;
@@ -441,7 +463,8 @@ final class Invariants {
         boolean steady = world.network().withinLimits.healthyFor(now()) > bound
                 && host.agentHealth.healthyFor(now()) > bound + HOLD
                 && agentOf(host).completeFor() > bound + HOLD
-                // An agent that started after the leave has missed it. Its time limit starts when its isolation ends.
+                // An agent that started after the peer left the mesh does not know that the peer left. Its time limit
+                // for removing the routes to the peer starts only when it no longer considers its own host isolated.
                 && (agentOf(host).completeFor() > downFor || agentOf(host).notIsolatedFor() > bound + HOLD);
         boolean noFalseMessage = sinceFalseMessage() > bound + HOLD + RECOVERY;
         if (expired && hasRoute && steady && noFalseMessage && !mayBeIsolated(host, peer, bound)) {
@@ -453,8 +476,8 @@ final class Invariants {
     }
 
     /**
-     * Returns whether the route leads to another host that has chosen the same subnet, and that is alive or was lost
-     * less than the hold time ago.
+     * Returns whether {@code routes}, the routes of {@code host}, send {@code subnet} to a host that also has this
+     * subnet, and that gossip reports as alive or lost so recently that routes to it may still be kept.
      */
     private boolean isHeldForFormerOwner(SimHost host, Prefix subnet, Map<Prefix, Ipv4> routes) {
         return world.hosts().stream()
@@ -464,8 +487,8 @@ final class Invariants {
     }
 
     /**
-     * Returns whether a third host could tell the host that the peer has left. The third host must have reached the
-     * peer for the last {@code length} nanoseconds, and must reach the host.
+     * Returns whether a third host could tell {@code host} that {@code peer} has left the mesh. The third host must
+     * have reached {@code peer} for the last {@code length} nanoseconds, and must reach {@code host}.
      */
     private boolean couldPassOnLeave(SimHost host, SimHost peer, long length) {
         return world.hosts().stream()
@@ -476,7 +499,10 @@ final class Invariants {
                         && world.network().path(other, host).healthyFor(now()) >= RECOVERY);
     }
 
-    /** Returns whether the host may have heard no node besides the peer in the last {@code bound} nanoseconds. */
+    /**
+     * Returns whether {@code host} may have heard from no host other than {@code peer} in the last {@code bound}
+     * nanoseconds.
+     */
     private boolean mayBeIsolated(SimHost host, SimHost peer, long bound) {
         return world.hosts().stream()
                 .noneMatch(other -> other != host
@@ -494,8 +520,8 @@ final class Invariants {
     }
 
     /**
-     * Changes the kernel of a host. The agent must undo the change within 3 s, unless something else changes in that
-     * time.
+     * Runs {@code change}, which tampers with the host's kernel, and checks that the agent has restored the routes to
+     * its healthy peers 3 s later. The check is skipped if another fault interferes.
      */
     void checkRepair(SimHost host, Runnable change) {
         ModelKernel kernel = host.kernel;
@@ -529,8 +555,8 @@ final class Invariants {
     }
 
     /**
-     * Returns whether the last running agent may keep its routes. The agent cannot tell that its peers are dead if it
-     * has lost three peers at once or has just started.
+     * Returns whether this host, the only one whose agent still runs, may keep its routes to dead peers. An agent that
+     * has lost three peers at once or has just started cannot tell dead peers from its own isolation.
      */
     private boolean mayAssumeIsolation(SimHost host) {
         SimAgent agent = agentOf(host);
@@ -538,8 +564,9 @@ final class Invariants {
     }
 
     /**
-     * Returns whether the prefix belongs to the peer, or to a false claim that covers the peer's tunnel address. The
-     * peer's kernel answers probes for such a claim too, and without an agent the peer cannot refute the claim.
+     * Returns whether {@code dst} is a subnet of {@code peer}, or {@code host} attributes it to a false advertisement
+     * that also covers the tunnel address of {@code peer}. The kernel of {@code peer} answers liveness probes for such
+     * an advertisement too, and {@code peer} cannot refute it while its agent is not running.
      */
     private static boolean isClaimedFor(SimHost host, SimHost peer, Prefix dst) {
         NodeName owner = host.kernel.gateways().keySet().stream()

@@ -15,21 +15,27 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * This class checks that all agents agree on which hosts the mesh expects back (I21 of {@link Invariants}). It derives
- * the right answer from the simulated events alone.
+ * This class checks that all agents agree on which hosts belong to the mesh, including dead hosts that are expected to
+ * return (I21 of {@link Invariants}). It derives the right answer from the simulated events alone.
  */
 final class LifeChecks {
     private final World world;
 
-    /** The mesh still waits for these dead hosts, which are not ephemeral. Each name maps to its last address. */
+    /** This map has the name and last underlay address of each dead host that is not ephemeral and may still return. */
     private final Map<NodeName, Ipv4> dead = new TreeMap<>();
 
     private final Set<NodeName> names = new TreeSet<>();
 
-    /** Each host maps to the names whose state it cannot know, because it was out of the mesh when they changed. */
+    /**
+     * Each host maps to the names of the hosts whose membership it cannot know, because it was not running when their
+     * membership changed or has lost its state files since.
+     */
     private final Map<SimHost, Set<NodeName>> missed = new HashMap<>();
 
-    /** The hosts with these names were running or had an event since the last check. */
+    /**
+     * The hosts with these names have run, died, left, or been removed, forgotten or replaced since {@link #check} last
+     * ended.
+     */
     private final Set<NodeName> changed = new HashSet<>();
 
     LifeChecks(World world) {
@@ -54,8 +60,8 @@ final class LifeChecks {
     }
 
     /**
-     * Records an {@code onlink forget}. The command asks all members for their gone hosts, so it also corrects a
-     * running member that has missed an event.
+     * Records that {@code onlink forget} has made the mesh stop waiting for all dead hosts. The command asks every
+     * member which hosts it still waits for, so it also corrects a running member whose list was out of date.
      */
     void allAreForgotten() {
         changed.addAll(names);
@@ -71,7 +77,10 @@ final class LifeChecks {
         return missed.computeIfAbsent(host, any -> new HashSet<>());
     }
 
-    /** Compares each running agent's register of hosts with the events. The network must have healed before. */
+    /**
+     * Checks that the hosts that each running agent expects in the mesh match the simulated joins, leaves and deaths.
+     * All network faults must have ended before the call.
+     */
     void check() {
         List<SimHost> running = world.hosts().stream().filter(SimHost::running).toList();
         Set<NodeName> expected = new TreeSet<>();
@@ -115,7 +124,7 @@ final class LifeChecks {
         if (!Stream.concat(reserved.stream(), listed.stream()).allMatch(register::expects)) {
             violated(host + " reserves subnets for " + reserved + " and lists " + listed + " as dead");
         }
-        // A dead host whose machine was not replaced still has its address and its subnets.
+        // A dead host whose machine was not replaced must be listed as dead, and its subnets must stay reserved.
         for (SimHost other : world.hosts()) {
             boolean holds = dead.containsKey(other.name) && !missedBy(host).contains(other.name);
             if (holds && !(reserved.contains(other.name) && listed.contains(other.name))) {

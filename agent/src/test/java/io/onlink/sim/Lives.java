@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * This class simulates the life cycles of hosts, in episodes of a minute. In each episode one host joins, leaves, dies
- * or has a similar event, while other hosts are cut off, frozen, stopped or switched off. {@link LifeChecks} then
- * checks which hosts each agent expects back.
+ * This class simulates the life cycles of hosts, in episodes of a minute. In each episode one host joins, leaves, dies,
+ * or is removed, forgotten or replaced, while other hosts are cut off, paused, stopped or switched off.
+ * {@link LifeChecks} then checks which hosts each agent counts as running or as dead but expected to return.
  *
- * <p>The first host is the seed, and runs the commands. Nothing happens to the first host.
+ * <p>The first host is the gossip seed, and runs {@code onlink forget} and {@code onlink remove}. It never fails.
  */
 final class Lives {
     static final int EPISODES = 6;
@@ -25,7 +25,7 @@ final class Lives {
     private final SplittableRandom random;
     private final LifeChecks checks;
 
-    /** These hosts were removed by a command, and can return only as a new installation. */
+    /** These hosts were expelled by {@code onlink remove}, and can return to the mesh only as a new installation. */
     private final List<SimHost> banned = new ArrayList<>();
 
     private int installations;
@@ -63,7 +63,10 @@ final class Lives {
         return world.hosts().stream().skip(1).filter(which).toList();
     }
 
-    /** Keeps one or more observers from seeing the next event. Returns the task that ends the disturbance. */
+    /**
+     * Pauses, stops, switches off or disconnects one or more of the given hosts, so that they miss the next change of
+     * membership. Returns a task that undoes this.
+     */
     private Runnable disturb(List<SimHost> observers) {
         SimHost host = observers.get(random.nextInt(observers.size()));
         int kind = random.nextInt(7);
@@ -154,7 +157,8 @@ final class Lives {
 
     private void remove(SimHost host) {
         world.log(() -> "onlink remove " + host);
-        // The host is marked as having left, so that the other invariants allow the removal of its routes.
+        // The host is marked as having left the mesh, so that the invariant checks let its peers remove their routes to
+        // it.
         host.left = true;
         host.leftAt = world.time().now();
         banned.add(host);
@@ -163,8 +167,8 @@ final class Lives {
     }
 
     /**
-     * Switches the host off, and gives its address to a new host. The new host starts before, while or after the
-     * members detect the failure.
+     * Switches the host off, and gives its underlay address to a new host. The new host starts before, while or after
+     * the other members detect that the old host has failed.
      */
     private void dieAndPassAddressOn(SimHost host) {
         die(host);

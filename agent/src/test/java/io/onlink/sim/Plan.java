@@ -14,17 +14,19 @@ import java.util.TreeSet;
  * @param faultPeriod Two faults are this many nanoseconds apart on average.
  * @param length The simulation lasts this many nanoseconds of virtual time.
  * @param auto If true, all hosts choose their subnets themselves.
- * @param broken If true, some pairs of hosts lose their direct path for good, and hosts relay; see {@link BrokenPairs}.
- * @param nat If true, shared NAT is what breaks the direct paths; see {@link HomeRouters}.
+ * @param broken If true, some pairs of hosts lose their direct path for good, and other hosts relay their packets; see
+ *     {@link BrokenPairs}.
+ * @param nat If true, the direct paths are missing because hosts are behind NAT routers; see {@link HomeRouters}.
  */
 record Plan(
         long seed, int hosts, int seedHosts, long faultPeriod, long length, boolean auto, boolean broken, boolean nat) {
-    /** This value of {@code faultPeriod} selects the episodes of {@link Lives} in place of random faults. */
+    /** This value of {@code faultPeriod} replaces random faults by the host life cycles of {@link Lives}. */
     private static final long EPISODES = -1;
 
     /**
-     * A simulation continues this long after the last fault. The time covers the route hold time, the detection of a
-     * failure, a resync, and a period in which no agent may change its kernel.
+     * A simulation continues this long after the last fault. The time covers the detection of a failed peer, the period
+     * for which routes to it are kept, one periodic comparison of the kernel with the wanted routes, and a final period
+     * in which no agent may change its kernel.
      */
     static final long SETTLING_TIME = 150 * VirtualTime.SECOND;
 
@@ -65,14 +67,14 @@ record Plan(
                 false);
     }
 
-    /** Returns a copy of this plan in which all hosts have {@code subnet: auto}. */
+    /** Returns a copy of this plan in which all hosts choose their subnets themselves ({@code subnet: auto}). */
     Plan withAutoSubnets() {
         return new Plan(seed, hosts, seedHosts, faultPeriod, length, true, false, false);
     }
 
     /**
-     * Returns a plan with 3 to {@code maxHosts} hosts, in which some pairs have no direct path. All hosts are seeds, so
-     * that each host finds its neighbours.
+     * Returns a plan with 3 to {@code maxHosts} hosts, in which some pairs have no direct path. All hosts are gossip
+     * seeds, so that each host finds the hosts that it can reach directly.
      */
     static Plan broken(long seed, int maxHosts) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -88,18 +90,23 @@ record Plan(
                 false);
     }
 
-    /** Returns a plan in which nine hosts reach only the first host, which is the seed. No other faults occur. */
+    /**
+     * Returns a plan in which nine hosts can reach only one hub host, which is the gossip seed. No other faults occur.
+     */
     static Plan hub(long seed) {
         return new Plan(seed, 10, 1, 0, SETTLING_TIME, false, true, false);
     }
 
-    /** Returns a plan with up to {@code maxHosts} hosts. One or two are public seeds, and the rest are behind NAT. */
+    /**
+     * Returns a plan with up to {@code maxHosts} hosts. One or two are gossip seeds with public addresses, and the rest
+     * are behind NAT.
+     */
     static Plan nat(long seed, int maxHosts) {
         Plan any = broken(seed, maxHosts);
         return new Plan(seed, any.hosts, 1 + (int) (seed % 2), any.faultPeriod, any.length, false, true, true);
     }
 
-    /** Returns a plan without faults, with two public seeds and ten hosts behind shared NAT. */
+    /** Returns a plan without faults, with two publicly reachable gossip seeds and ten hosts behind NAT routers. */
     static Plan homes(long seed) {
         return new Plan(seed, 12, 2, 0, 75 * VirtualTime.SECOND, seed % 2 == 1, true, true);
     }
@@ -130,8 +137,9 @@ record Plan(
     }
 
     /**
-     * Returns whether the hosts have other ways to carry packets than the IPIP tunnel. They have them in all plans with
-     * broken pairs, and for four random seeds of ten if the mesh is not large and the plan has no {@link Lives}.
+     * Returns whether the hosts may use other transports than IPIP, such as UDP or WireGuard. They may in all plans in
+     * which some pairs of hosts have no direct path. In other plans they may for up to four of every ten random seeds,
+     * unless the mesh is large or the plan runs {@link Lives}.
      */
     boolean hasCarriers() {
         if (playsLives()) {
@@ -141,14 +149,17 @@ record Plan(
     }
 
     /**
-     * Returns whether hosts encrypt, which they do for two random seeds of ten. Only small meshes encrypt, because each
-     * pair of hosts needs several key exchanges.
+     * Returns whether hosts encrypt their tunnel traffic, which they do for two of every ten random seeds. Only small
+     * meshes encrypt, because each pair of hosts needs several key exchanges.
      */
     boolean encrypts() {
         return !playsLives() && hosts <= MAX_HOSTS_WITH_ENCRYPTION && (seed % 10 == 5 || seed % 10 == 8);
     }
 
-    /** Returns the prefix length of the subnets that hosts choose. The /15 overlay has at most four per host. */
+    /**
+     * Returns the prefix length of the subnets that hosts choose themselves. The length is such that the /15 overlay
+     * has room for at most four subnets per host.
+     */
     int autoLength() {
         return 16 + 32 - Integer.numberOfLeadingZeros(hosts);
     }

@@ -53,21 +53,21 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This class simulates an agent process from its start to its exit. The main loop and the gossip protocol share one
- * thread. The clock starts at a random value. Input that arrives while the process is paused is queued, as it would be
- * in the kernel.
+ * This class simulates an agent process from its start to its exit. The route loop and the gossip protocol share one
+ * thread. The agent's clock starts at a random value. Input that arrives while the process is paused is queued, as it
+ * would be in the kernel.
  */
 final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Listener {
     /** A socket buffers this many datagrams for a paused process. */
     private static final int SOCKET_BUFFER = 500;
 
-    /** If the main loop makes more than this many passes in one second, it counts as spinning. */
+    /** The simulation reports a busy loop if the agent reconciles its routes more often than this in one second. */
     private static final int MAX_PASSES = 2000;
 
-    /** A state file is written this long after the first change of its content. */
+    /** A state file is written this many nanoseconds after the first unsaved change of its content. */
     private static final long WRITE_DELAY = 5 * VirtualTime.SECOND;
 
-    /** A pass of the main loop, with its requests to the kernel, takes between this time and {@link #MAX_PASS}. */
+    /** One round of the route loop takes a random time between this many nanoseconds and {@link #MAX_PASS}. */
     private static final long MIN_PASS = VirtualTime.MILLI;
 
     private static final long MAX_PASS = 6 * VirtualTime.MILLI;
@@ -84,13 +84,16 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private final Kernel kernel;
     private final SimUnreachable unreachable;
 
-    /** This field is null unless the host encrypts and has a subnet. */
+    /** This field is null if the host does not encrypt tunnel traffic, or is still looking for a free subnet. */
     private final @Nullable SimEncryption encryption;
 
-    /** This field is null while the agent looks for a subnet. */
+    /** This field is null while the agent is still looking for a free subnet for its host. */
     private final @Nullable SimPaths paths;
 
-    /** This field is null unless the simulation plays {@link Lives}, which needs the forget and remove commands. */
+    /**
+     * This field is null unless the simulation runs the host life cycles of {@link Lives}, which use the commands
+     * {@code onlink forget} and {@code onlink remove}.
+     */
     private final @Nullable SimOrders orders;
 
     private @Nullable Receiver receiver;
@@ -119,7 +122,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private long second;
     private int passes;
 
-    /** A searching agent only looks for a subnet, and exits when it has found a subnet. */
+    /** If true, this agent only looks for a free subnet for its host, and exits when it has found one. */
     private final boolean searching;
 
     SimAgent(World world, SimHost host, boolean searching) {
@@ -166,7 +169,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                 : null;
     }
 
-    /** Creates the tunnel and joins the mesh. Returns false if the tunnel cannot be created. */
+    /**
+     * Starts gossip and the route loop, and first creates the tunnel link unless the agent only looks for a free
+     * subnet. Returns false if the setup of the kernel fails.
+     */
     boolean start() {
         if (!protect()) {
             return false;
@@ -194,8 +200,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Sets up the unreachable routes and the encryption, as the daemon does before it creates the tunnel. Returns false
-     * if a kernel request fails.
+     * Installs the routes of type {@code unreachable} and sets up IPsec, as a real agent does before it creates the
+     * tunnel link. Returns false if a kernel request fails.
      */
     private boolean protect() {
         try {
@@ -244,7 +250,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return register;
     }
 
-    /** Wakes the main loop, for example when the result of a probe or the encryption with a peer has changed. */
+    /** Wakes the route loop, for example when the result of a probe or the encryption state of a peer has changed. */
     void pathsChanged() {
         agent.pathsChanged();
         schedulePass(0);
@@ -271,7 +277,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                 () -> host.kernel.gateways().keySet());
     }
 
-    /** This class writes a burst of changes only once, as {@code PeerCacheFile} and {@code RejoinFile} do. */
+    /** This class delays writing a state file, so that a burst of changes causes one write, as in a real agent. */
     private final class DelayedFile<T> {
         private final BiConsumer<Path, List<T>> file;
         private @Nullable List<T> unwritten;
@@ -309,7 +315,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return node.self().boot();
     }
 
-    /** Returns whether the agent has advertised a seniority, which ranks its claim to its subnets by age. */
+    /**
+     * Returns whether the agent's advertisement has a seniority: a number that tells which of two hosts with the same
+     * subnet advertised it first.
+     */
     boolean ranked() {
         return ranked;
     }
@@ -348,7 +357,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         membership.leave();
         register.clear();
         host.storedSubnets = List.of();
-        // If the routes cannot be removed, their IPsec policies stay too.
+        // If the routes to the peers cannot be removed, the IPsec policies that protect their traffic must stay too.
         if (agent.withdraw() && encryption != null) {
             host.ipsec.flush();
         }
@@ -379,7 +388,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         }
     }
 
-    /** Receives a message. A message for another boot id is dropped, because a real agent could not decrypt it. */
+    /**
+     * Receives a gossip message. It is dropped if {@code to} has the boot id of another run of the agent, because a
+     * real agent could not decrypt it.
+     */
     void receive(Contact to, Contact from, Message message) {
         if (to.boot() != 0 && to.boot() != boot()) {
             return;
@@ -390,7 +402,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         }
     }
 
-    /** Runs a task for input from the kernel. While the process is paused, the task waits. */
+    /** Runs a task that handles input from the kernel. While the agent process is paused, the task waits. */
     void fromKernel(Runnable task) {
         runOrDefer(task, received);
     }
@@ -427,7 +439,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     @Override
     public int send(Contact to, Message message) {
-        // A home router admits no TCP connection.
+        // A host behind a simulated NAT router accepts no incoming TCP connection.
         if (!world.plan().nat() || to.port() == 5114 || !Network.needsStream(message) || callsBack.test(to.boot())) {
             route(to, (from, at) -> world.network().send(host, from, at, message));
         }
@@ -447,7 +459,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                                         .ifPresent(peer -> peer.fromKernel(() -> peer.frame(from, type, payload)))));
     }
 
-    /** Passes the source and destination that a packet has after NAT to {@code packet}, unless a router drops it. */
+    /**
+     * Sends a packet to {@code to} through the simulated NAT routers, if any. Unless a router drops it, the callback
+     * {@code packet} gets its source and destination after translation.
+     */
     private void route(Contact to, BiConsumer<Contact, Contact> packet) {
         if (!world.plan().nat()) {
             packet.accept(new Contact(node.self().nodeIp(), 5114, boot()), to);
@@ -487,8 +502,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Never answers this TCP fallback. No simulated firewall blocks ICMP errors, so the liveness probes must succeed
-     * without the fallback.
+     * Returns a future that never completes. Liveness probes use this TCP connection only as a fallback for blocked
+     * ICMP errors. No simulated firewall blocks those, so the probes must succeed without it.
      */
     @Override
     public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
@@ -541,26 +556,28 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Returns for how long the agent may have had a reason to forget the node. The time counts from when gossip lost
-     * the node. For a node that gossip never reported, it counts from the agent's start if the node is a cached peer,
-     * and otherwise from the first complete list of members. The result is negative if the agent has no reason.
+     * Returns the nanoseconds since gossip lost the named peer. If gossip never reported the peer, the time counts from
+     * the agent's start for a peer in the on-disk peer cache, and otherwise from when the agent first had a complete
+     * list of members. The result is negative if the peer is alive or this count has not begun.
      */
     long lostFor(NodeName name) {
         return world.time().now() - lostAt.getOrDefault(name, knows(name) ? startedAt : completeAt);
     }
 
-    /** Returns whether the agent has heard of the node since its start, or has found it in the state directory. */
+    /**
+     * Returns whether gossip has reported the named peer since the agent's start, or the on-disk peer cache lists it.
+     */
     boolean knows(NodeName name) {
         return lostAt.containsKey(name)
                 || cachedPeers.stream().anyMatch(peer -> peer.name().equals(name));
     }
 
-    /** Returns whether the agent has heard of a member with this boot id since its start. */
+    /** Returns whether gossip has reported, since this agent's start, an agent run with the boot id {@code other}. */
     boolean knowsBoot(long other) {
         return knownBoots.contains(other);
     }
 
-    /** Returns the time since the agent last considered its host isolated. */
+    /** Returns the time since the agent last considered its own host cut off from the mesh. */
     long notIsolatedFor() {
         return world.time().now() - isolatedAt;
     }
@@ -570,24 +587,32 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         probeLostAt.put(address, world.time().now());
     }
 
-    /** Returns the time since a liveness probe to the address was lost. On an open path, the cause is random loss. */
+    /**
+     * Returns the time since all attempts of a liveness probe to the address were last lost. If the path is not cut,
+     * the cause was random packet loss.
+     */
     long sinceProbeLost(Ipv4 address) {
         return world.time().now() - probeLostAt.getOrDefault(address, Long.MIN_VALUE / 2);
     }
 
-    /** Records that the agent has added a route to this destination. */
     void routeAdded(Prefix dst) {
         added.add(dst);
     }
 
-    /** Returns whether another node must have claimed the route's prefix, because the agent does not know this node. */
+    /**
+     * Returns whether the route to {@code dst} must stem from the advertisement of a host other than {@code node}: the
+     * agent does not know {@code node}, yet has added that route or has {@code dst} in its on-disk peer cache.
+     */
     boolean isFromOtherClaim(Prefix dst, NodeName node) {
         return !knows(node)
                 && (added.contains(dst)
                         || cachedPeers.stream().anyMatch(peer -> peer.subnets().contains(dst)));
     }
 
-    /** Returns whether a member with another name claims the node IP, or did so after gossip lost the given node. */
+    /**
+     * Returns whether a member other than {@code node} advertises {@code nodeIp} as its underlay address, or still did
+     * so after gossip lost {@code node}.
+     */
     boolean knowsOtherNodeAt(Ipv4 nodeIp, NodeName node) {
         return everAlive.stream()
                 .filter(member ->
@@ -600,13 +625,16 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return world.time().now() - receivedAt;
     }
 
-    /** Returns whether the agent considers another node the owner of the prefix. Both may claim the same node IP. */
+    /**
+     * Returns whether the agent attributes the prefix {@code dst} to a member other than {@code node}. That member may
+     * advertise the same underlay address as {@code node}.
+     */
     boolean isOwnedByOther(Prefix dst, NodeName node) {
         NodeName owner = agent.owner(dst);
         return owner != null && !owner.equals(node);
     }
 
-    /** Returns whether the last liveness probe to the node's host got no answer. */
+    /** Returns whether the last liveness probe to the named peer got no answer. */
     boolean wasSilent(NodeName name) {
         return lastAnswers.get(name) == Reachability.NO_ANSWER;
     }
@@ -641,8 +669,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Schedules the next pass of the main loop after the given time, unless a pass is due earlier. A random latency is
-     * added, as when a real thread wakes up.
+     * Schedules the next round of the route loop in {@code nanos} nanoseconds, unless a round is due earlier. A random
+     * latency is added, as when a real thread wakes up.
      */
     private void schedulePass(long nanos) {
         long latency = random.nextLong(20 * VirtualTime.MICRO, VirtualTime.MILLI);

@@ -37,7 +37,7 @@ final class SimHost {
     NodeName name;
     boolean shortLived;
 
-    /** The host's node IP may change during the simulation. */
+    /** This is the host's underlay address, which may change during the simulation. */
     Ipv4 ip;
 
     /** With {@code subnet: auto}, this list is empty until the host has chosen a subnet. */
@@ -46,7 +46,10 @@ final class SimHost {
     /** This timer counts the host as healthy while its agent is running and is not paused. */
     final HealthTimer agentHealth = new HealthTimer(false);
 
-    /** This timer works like {@link #agentHealth}, but ignores the restart after the agent has chosen a subnet. */
+    /**
+     * This timer measures how long the agent has run without being paused. Unlike {@link #agentHealth}, it ignores the
+     * restart that follows the automatic choice of a subnet.
+     */
     final HealthTimer processHealth = new HealthTimer(false);
 
     /** This timer counts the kernel as healthy while no program but the agent changes it. */
@@ -58,10 +61,13 @@ final class SimHost {
     ModelRelay relay = new ModelRelay();
     final Setup setup;
 
-    /** This list stands in for the state file with the subnets of peers. Simulated disk faults do not affect it. */
+    /**
+     * This list stands in for the state file with the peers' subnets, which get routes of type {@code unreachable}.
+     * Simulated disk faults do not affect it.
+     */
     List<Prefix> storedSubnets = List.of();
 
-    /** These state files describe other hosts. Simulated disk faults do not affect them. */
+    /** These in-memory state files list known, dead and removed hosts. Simulated disk faults do not affect them. */
     MemoryFiles files = new MemoryFiles();
 
     boolean power = true;
@@ -69,12 +75,12 @@ final class SimHost {
     @Nullable
     SimAgent agent;
 
-    /** A host that joins late is not delivered at first, and cannot start its agent until it is. */
+    /** This flag is false for a host that is added later in the simulation. Its agent cannot start until then. */
     boolean delivered = true;
 
     boolean linkUp = true;
 
-    /** A removed host has been taken out of the mesh for good, and is never started again. */
+    /** If this flag is set, the host has been taken out of the mesh for good, and its agent never starts again. */
     boolean removed;
 
     /** If this flag is set, the agent's next start uses the subnet that the agent has just chosen. */
@@ -85,16 +91,19 @@ final class SimHost {
 
     private int kernelFaults;
 
-    /** This flag is set when the agent leaves the mesh or a command removes the host, until the agent starts again. */
+    /**
+     * This flag is true from when the host leaves the mesh, or {@code onlink remove} expels it, until its agent starts
+     * again.
+     */
     boolean left;
 
     /** This flag is set if no other agent was reachable when this host last left the mesh. */
     boolean leftUnheard;
 
-    /** The host last left the mesh, or was removed by a command, at this virtual time. */
+    /** The host last left the mesh, or was expelled by {@code onlink remove}, at this virtual time. */
     long leftAt = Long.MIN_VALUE / 2;
 
-    /** The agent had this boot id when it last left the mesh. */
+    /** This boot id identifies the run of the agent that last left the mesh from this host. */
     long leftBoot;
 
     /** The agent's last pause began at this virtual time, and ended at {@link #resumedAt}. */
@@ -133,8 +142,8 @@ final class SimHost {
     }
 
     /**
-     * Returns a different name for each number, all with the same hash code. Hosts with these names all try the same
-     * subnet first.
+     * Returns a different host name for each number, all with the same hash code. The hash of its name decides which
+     * subnet a host tries first, so these hosts all compete for the same subnet.
      */
     private static String sameHash(int number) {
         return String.format("%6s", Integer.toBinaryString(number))
@@ -143,7 +152,7 @@ final class SimHost {
                 .replace(" ", "Aa");
     }
 
-    /** Returns the host's first subnet, or a placeholder if the host has no subnet. */
+    /** Returns the host's first subnet, or the dummy prefix 10.42.255.255/32 if the host has no subnet. */
     Prefix subnet() {
         return subnets.isEmpty() ? Prefix.parse("10.42.255.255/32") : subnets.get(0);
     }
@@ -158,8 +167,8 @@ final class SimHost {
     }
 
     /**
-     * Changes the node IP. The agent exits, as does a real agent that has detected its node IP automatically, and the
-     * caller has to restart it.
+     * Gives the host a new underlay address. The agent exits, as a real agent does if it had detected the old address
+     * automatically. The caller has to restart the agent.
      */
     void changeNodeIp() {
         Ipv4 before = ip;
@@ -181,7 +190,7 @@ final class SimHost {
         return fresh;
     }
 
-    /** Sets the underlay's link up or down. */
+    /** Sets the host's underlay interface, eth0, up or down. */
     void setLink(boolean up) {
         world.log(() -> this + (up ? ": underlay link up" : ": underlay link down"));
         linkUp = up;
@@ -189,14 +198,16 @@ final class SimHost {
         world.network().hostChanged(this);
     }
 
-    /** Counts the active kernel faults. The argument is 1 at the start of a fault and -1 at its end. */
+    /**
+     * Updates the number of active simulated faults in the kernel: {@code by} is 1 when one starts, -1 when one ends.
+     */
     void changeKernelFaults(int by) {
         kernelFaults += by;
         kernelHealth.set(kernelFaults == 0, world.time().now());
         kernelHealth.restart(world.time().now());
     }
 
-    /** Cuts the power. The agent ends, and the kernel loses its tables. */
+    /** Cuts the power. The agent ends, and the kernel loses its routes, packet filter rules and IPsec state. */
     void powerOff() {
         kill();
         power = false;
@@ -244,7 +255,7 @@ final class SimHost {
         SimAgent fresh = new SimAgent(world, this, search);
         agent = fresh;
         if (!fresh.start()) {
-            kill(); // The agent exits without a tunnel, and its supervisor restarts it.
+            kill(); // The agent exits if it cannot set up the kernel, and its supervisor restarts it.
             world.time().in(VirtualTime.SECOND, this::start);
         } else {
             left = false;
@@ -252,7 +263,7 @@ final class SimHost {
         updateHealth();
     }
 
-    /** Restarts the agent with the subnet that it has just found. */
+    /** Restarts the agent, within a second, with the free subnet that it has just found for its host. */
     void start(Prefix subnet) {
         world.log(() -> this + " has chosen " + subnet);
         world.invariants().subnetChosen(this, subnet);
@@ -263,7 +274,10 @@ final class SimHost {
         world.time().in(world.random().nextLong(VirtualTime.SECOND), this::start);
     }
 
-    /** Runs {@code onlink renumber} if the agent has reported that another host has its subnet. */
+    /**
+     * Simulates {@code onlink renumber}, which makes this host choose a new subnet, if the agent has reported that
+     * another host uses the current one.
+     */
     void renumberIfTaken() {
         if (agent != null && !agent.paused() && agent.agent().subnetTaken()) {
             world.log(() -> this + " gives up " + subnets);
@@ -290,7 +304,7 @@ final class SimHost {
         updateHealth();
     }
 
-    /** Runs {@code onlink leave}. */
+    /** Simulates {@code onlink leave}: the agent leaves the mesh and exits. Does nothing if it is stopped or paused. */
     void leave() {
         SimAgent running = agent;
         if (running != null && !running.paused()) {
@@ -323,7 +337,7 @@ final class SimHost {
         updateHealth();
     }
 
-    /** Returns the earliest time at which this host's agent can know that the peer has left. */
+    /** Returns the earliest time at which this host's agent can know that {@code peer} has left the mesh. */
     long leaveKnownAt(SimHost peer) {
         boolean slept = pausedAt <= peer.leftAt && peer.leftAt <= resumedAt;
         return slept ? resumedAt : peer.leftAt;

@@ -27,7 +27,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** This class lets a simulated agent send and obey the real orders of {@code onlink forget} and {@code remove}. */
+/**
+ * This class lets a simulated agent send and handle the messages of the commands {@code onlink forget} and
+ * {@code onlink remove}, with the same code as a real agent.
+ */
 final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
     private final World world;
     private final SimHost host;
@@ -65,7 +68,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         }
     }
 
-    /** Asks the reachable members which agents have left, as a real agent does once after it has joined. */
+    /** Asks the reachable members which agents have left the mesh, as a real agent does once after it has joined. */
     private void askWhoHasLeft() {
         Set<Long> boots = new HashSet<>();
         for (SimHost other : world.hosts()) {
@@ -91,7 +94,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         wakeLoop();
     }
 
-    /** Runs {@code onlink forget --yes}. */
+    /** Simulates {@code onlink forget --yes}, which makes all members stop waiting for dead hosts to return. */
     void forget() {
         Transcript listed = new Transcript();
         coordinator.listGone(listed);
@@ -108,7 +111,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         }
     }
 
-    /** Runs {@code onlink remove NAME --keep-key}. */
+    /** Simulates {@code onlink remove NAME --keep-key}, which expels the named host without changing the mesh key. */
     void remove(NodeName name) {
         coordinator.remove(name, KnownNode.NONE, Coordinator.Then.KEEP, new Transcript());
         wakeLoop();

@@ -121,7 +121,7 @@ public final class Simulation {
                 + " " + result.plan().mode();
     }
 
-    /** Runs a simulation without printing its events. */
+    /** Runs one simulation without printing its event log. */
     static World.Result run(Plan plan) {
         return run(plan, World.NO_LOG);
     }

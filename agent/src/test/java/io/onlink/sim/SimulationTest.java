@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulationTest {
     private static final int SHORT_RUNS = 90;
 
-    /** The last digit of a random seed selects how hosts carry packets, so 20 seeds cover each choice twice. */
+    /** The last digit of a random seed selects the tunnel types and encryption, so 20 seeds cover each choice twice. */
     private static final int FIRST_RUNS = 20;
 
     private static void assertInvariantsHold(Plan plan, int hosts) {
@@ -64,8 +64,8 @@ class SimulationTest {
     }
 
     /**
-     * In this simulation the only seed host restarts without its state, and a host that is waiting for a subnet reaches
-     * the seed before the members do.
+     * With the random seed 46, the only gossip seed restarts without its state files, and a new host that needs a
+     * subnet contacts it before the existing members do. The new host must not choose a subnet that is in use.
      */
     @Test
     void restartedSeedGivesAwayNoSubnet() {
@@ -96,7 +96,10 @@ class SimulationTest {
         assertInvariantsHold(Plan.homes(0), 12);
     }
 
-    /** This mesh has eleven hosts, so its list of members exceeds a datagram and needs a TCP connection. */
+    /**
+     * A host behind NAT must rejoin after an outage. The simulated mesh has eleven hosts, so its list of members does
+     * not fit into a datagram and needs a TCP connection.
+     */
     @Tag("slow")
     @Test
     void homeReturnsAfterAnOutage() {

@@ -68,7 +68,7 @@ import org.slf4j.LoggerFactory;
  * commands that the systemd units run.
  */
 public final class HostCommands {
-    /** {@code onlink cleanup} waits this long for the end of an agent that was just stopped. */
+    /** {@code onlink cleanup} waits up to this long for an agent that was just stopped to exit. */
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
     private HostCommands() {}
@@ -149,7 +149,10 @@ public final class HostCommands {
         return call.written(only.isPresent() ? 0 : check(config, call, outcome));
     }
 
-    /** Checks the files that the settings name, and warns of peers that would be cut off. Returns the exit status. */
+    /**
+     * Checks the files that the settings name, and warns if {@code encrypt: require} would block the traffic to some
+     * peers. Returns the exit status of {@code onlink config}.
+     */
     private static int check(Config config, Invocation call, Outcome outcome) {
         List<String> problems = ConfigFileCheck.problems(config);
         if (!problems.isEmpty()) {
@@ -170,9 +173,9 @@ public final class HostCommands {
     }
 
     /**
-     * Returns the names of the peers that {@code encrypt: require} would cut off. These are the stored peers without
-     * IPsec, unless WireGuard encrypts their traffic now and will keep doing so. The list also has the peers for which
-     * the running agent reports that encryption fails.
+     * Returns the names of the peers whose traffic {@code encrypt: require} would block. These are the peers in the
+     * agent's cache file that do not offer IPsec, unless WireGuard encrypts their traffic now and will keep doing so.
+     * The list also has the peers for which the running agent reports that encryption fails.
      */
     private static List<String> unencryptedPeers(Config config) {
         AgentClient agent = AgentClient.at(config.location());

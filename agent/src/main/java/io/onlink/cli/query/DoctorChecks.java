@@ -73,12 +73,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Looks for anything on this host that blocks the mesh, such as a missing module or a firewall rule. The commands
- * {@code doctor}, {@code init}, {@code join} and {@code set} run these checks themselves, because an agent may not be
- * running yet.
+ * Looks for anything on this host that blocks the mesh, such as a missing kernel module or a firewall rule. The
+ * commands {@code doctor}, {@code init}, {@code join} and {@code set} run these checks themselves, because an agent may
+ * not be running yet.
  *
- * <p>The repairs run as root, so they act only on problems that this class has found, never on problems that the agent
- * reports.
+ * <p>This class can also repair some problems. It does that as root, so it acts only on problems that it has found
+ * itself, never on problems that the less privileged agent reports.
  */
 public final class DoctorChecks {
 
@@ -94,7 +94,7 @@ public final class DoctorChecks {
 
     public final List<Problem> problems = new ArrayList<>();
 
-    /** This list names the subjects that were checked, in the words that the user sees. */
+    /** This list names what was checked, in the words that {@code onlink doctor} prints. */
     final List<String> checked = new ArrayList<>(List.of("kernel modules", "network managers"));
 
     private final Config config;
@@ -190,7 +190,7 @@ public final class DoctorChecks {
 
         HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
         TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
-        // A random key pair is enough, because no check depends on the key.
+        // A random WireGuard key pair can replace this host's real one, because no check depends on the key.
         Carriers carriers = host.carriers(
                 links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard(), routedNeighbours());
         if (Selection.usesModule(config, Device.WIREGUARD) && !kernel.hasWireGuard()) {
@@ -199,7 +199,7 @@ public final class DoctorChecks {
                             "the kernel cannot load the module wireguard, so this host has no fallback to WireGuard or a relay")
                     .advise("install the kernel's extra modules"));
         }
-        // The constructor has already checked the module ipip.
+        // The kernel module ipip is skipped here, because the constructor has already checked it.
         Selection.kinds(config)
                 .map(kind -> kind.needs().linkKind())
                 .filter(kind -> !kind.isEmpty() && !kind.equals("ipip"))
@@ -252,7 +252,10 @@ public final class DoctorChecks {
         }
     }
 
-    /** Checks the packet guard, and returns whether it allows other ways to peers than plain IPIP. */
+    /**
+     * Checks that the packet filter for tunnel traffic can be used. Returns whether that filter is turned off or also
+     * supports tunnel types other than plain IPIP.
+     */
     private boolean checkGuard() throws ExitException {
         if (config.guard() == Config.PacketGuard.OFF) {
             return true;
@@ -270,8 +273,8 @@ public final class DoctorChecks {
     }
 
     /**
-     * Reports a problem if systemd-networkd or NetworkManager manages the link. The suggested command hides all links
-     * that match the pattern from that manager.
+     * Reports a problem if systemd-networkd or NetworkManager manages {@code link}. The problem suggests a shell
+     * command that marks all links whose names match {@code pattern} as unmanaged.
      */
     private void checkManagers(String link, String pattern) throws KernelException {
         Optional<Path> file = ManagerFiles.managing(link);
@@ -279,7 +282,8 @@ public final class DoctorChecks {
         boolean managed = Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
                 .output()
                 .matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*");
-        // A link that another program has configured gets only a note, so that --fix leaves the link alone.
+        // If another program has configured the link, the finding is a note and not an error, so that 'onlink doctor
+        // --fix' leaves the link alone.
         boolean stays = (file.isPresent() || managed) && NetworkManagers.isConfigured(link, config, kernel);
         String advice = stays
                 ? "Onlink leaves the link as it is. Once only Onlink needs it (see docs/takeover.md), run"
@@ -291,7 +295,8 @@ public final class DoctorChecks {
                     + ", so systemd-networkd removes the mesh's addresses and routes when it starts";
             String command = "printf '[Match]\\nName=" + pattern + "\\n[Link]\\nUnmanaged=yes\\n' > "
                     + "/etc/systemd/network/00-" + name + ".network; networkctl reload";
-            // Hiding would make networkd remove the addresses that its file configures, and with them all routes.
+            // If a networkd file configures this link by name, the advice is not to make the link unmanaged: networkd
+            // would then remove the addresses from that file, and with them all routes over the link.
             problems.add(
                     files.contains(file.get())
                             ? Code.NETWORKD.note(text).advise(KEEP_CONFIGURATION)
@@ -307,7 +312,7 @@ public final class DoctorChecks {
         }
     }
 
-    /** Checks forwarding, firewall and routes as a running agent does, for the peers that have routes now. */
+    /** Checks forwarding, firewall and routes as a running agent does, for each peer that this host routes to. */
     private void checkTraffic(TunnelSettings links, Carriers carriers) throws KernelException {
         Map<Ipv4, List<Prefix>> subnets = new TreeMap<>();
         dump.table()
@@ -330,7 +335,8 @@ public final class DoctorChecks {
         for (Problem problem : new HostWatch(kernel, links, carriers, config).check(dump, hops, facts, true)) {
             // Disabled forwarding is no problem if the agent is allowed to enable it.
             if (problem.code() != Code.FORWARDING || !config.ipForward() || !ProcFiles.isWritable()) {
-                // A firewall that accepts only replies is open only as long as the agents probe each other.
+                // A firewall that accepts only replies lets tunnel traffic in only while the agents probe each other.
+                // So such a firewall is an error if the settings turn probes off.
                 boolean counts = problem.code().label().equals(Code.FIREWALL_INPUT.label()) && !config.probe();
                 problems.add(
                         counts
@@ -344,8 +350,9 @@ public final class DoctorChecks {
     }
 
     /**
-     * Describes the NAT between this host and a peer. If this host is behind shared NAT, peers in its own private
-     * network count as separated too, because WireGuard reaches them from any source address.
+     * Describes the NAT between this host and a peer. If this host shares a NAT's public address with other hosts, even
+     * a peer in the same private network is treated as being across that NAT, because WireGuard reaches such a peer
+     * from any source address.
      */
     private SharedNat natTo(Advertisement peer) {
         if (peer.hasPlaceholder()) {
@@ -394,7 +401,10 @@ public final class DoctorChecks {
         }
     }
 
-    /** Tries the safe repairs, and returns whether there were any. The next check finds what has failed. */
+    /**
+     * Tries to repair those of the found problems that are safe to fix automatically, and returns whether it has tried
+     * any. The caller must run the checks again to learn whether a repair has failed.
+     */
     boolean repair() throws KernelException, ExitException {
         List<Problem> safe = problems.stream()
                 .filter(one -> EnumSet.of(Code.MODULE, Code.FORWARDING, Code.NETWORKD, Code.NETWORKMANAGER)
@@ -429,8 +439,8 @@ public final class DoctorChecks {
     }
 
     /**
-     * Checks what the systemd service needs, such as its files and its name server. {@code init} and {@code join} skip
-     * this check, because they write those files themselves.
+     * Checks the prerequisites of the agent's systemd service, such as its files and the local DNS server.
+     * {@code onlink init} and {@code onlink join} skip this check, because they write those files themselves.
      */
     void checkService() throws ExitException {
         ServiceAccess.problem(config).ifPresent(problems::add);

@@ -56,7 +56,7 @@ final class NewHost {
         this.service = Service.reads(settings.file());
     }
 
-    /** Adds the values that are recommended for a new host and differ from the built-in defaults. */
+    /** Adds the settings whose recommended value for a new host differs from the built-in default. */
     void addDefaults() {
         settings.recommend(Setting.SUBNET, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS);
         if (settings.has(Setting.OVERLAY_CIDR)) {
@@ -65,8 +65,8 @@ final class NewHost {
     }
 
     /**
-     * Turns DNS off if this host cannot run dnsmasq, unless the user has given the setting dns or dhcp. An invitation
-     * must work on such a host too, and peers and containers would otherwise ask a closed port.
+     * Turns the mesh's DNS off on this host if dnsmasq cannot run here, unless the user has given the setting dns or
+     * dhcp. Joining must work on such a host too, and with DNS on, peers and containers would query a closed port.
      */
     void leaveOutImpossibleDns() throws ConfigException {
         if (!settings.isGiven(Setting.DNS) && !settings.isGiven(Setting.DHCP)) {
@@ -78,7 +78,10 @@ final class NewHost {
         }
     }
 
-    /** Uses an explicit public IP as the name of the private network, because its first host names a network. */
+    /**
+     * Names this host's private network after this host's public IP, if the settings give that IP as an address. The
+     * first host that is set up in a private network chooses the network's name.
+     */
     void nameNetwork() {
         settings.values(Setting.PUBLIC_IP).stream()
                 .filter(address -> !address.matches("(?i)none|auto|shared"))
@@ -86,8 +89,8 @@ final class NewHost {
     }
 
     /**
-     * Refuses settings that cannot work or would do harm. Then offers to open the firewall, and prints the remaining
-     * problems of this host.
+     * Refuses settings that cannot work or would do harm. Then offers to open the firewall, and prints all other
+     * problems that the checks of this host have found.
      */
     void check(Config config) throws ExitException {
         if (AgentClient.at(config.location()).isRunning()) {
@@ -108,7 +111,8 @@ final class NewHost {
             problems = preflight.check(config, service);
         }
         problems.stream()
-                // These errors need no warning, because start() hides unconfigured links from the network managers.
+                // With the systemd service, errors about systemd-networkd and NetworkManager are not printed, because
+                // start() tells both to ignore the mesh's links.
                 .filter(problem -> !service
                         || problem.isNote()
                         || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
@@ -118,8 +122,8 @@ final class NewHost {
     }
 
     /**
-     * Offers to open the firewall if it blocks the mesh, or opens it if {@code --open-firewall} is given. Returns
-     * whether the firewall was changed.
+     * Offers to open the firewall if it blocks the mesh ({@code inTheWay}), or opens it without asking if
+     * {@code --open-firewall} is given. Returns whether the firewall was changed.
      */
     boolean offerFirewall(Config config, boolean inTheWay) throws ExitException {
         boolean flag = call.has(Options.OPEN_FIREWALL);
@@ -141,10 +145,11 @@ final class NewHost {
     }
 
     /**
-     * Starts the systemd service and waits for it, or prints the command that starts the agent.
+     * Starts the agent's systemd service and waits until the agent is ready. If the service is not used and no agent
+     * runs, prints the command that starts one.
      *
-     * @param needsPeer whether to wait until a packet has passed through the tunnel
-     * @throws ExitException if the agent is not connected in time; the message names the cause
+     * @param needsPeer whether to wait also until a packet from or to a peer has passed through the tunnel
+     * @throws ExitException if the agent is not ready or not connected in time; the message names the cause
      */
     void start(Config config, boolean needsPeer) throws ExitException {
         AgentLocation agent = config.location();
@@ -175,8 +180,8 @@ final class NewHost {
     }
 
     /**
-     * Waits until the agent is ready. The agent of a host that was removed from the mesh exits without an error, so
-     * this method reports the removal.
+     * Waits until the agent is ready. If {@code onlink remove} has taken this host out of the mesh, the agent exits
+     * without an error, so this method throws an error that names the removal.
      */
     private void await(Config config, boolean needsPeer) throws ExitException {
         try {

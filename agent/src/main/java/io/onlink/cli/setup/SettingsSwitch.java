@@ -26,7 +26,10 @@ final class SettingsSwitch {
     private final boolean mayOpenCni;
     private final PrintStream out;
 
-    /** The firewall is present only if Onlink has opened it before, and the new settings need other openings. */
+    /**
+     * This holds the host's firewall only if Onlink has opened ports in it before, and the new settings need other
+     * ports or protocols than the old settings.
+     */
     private final Optional<HostFirewall> firewall;
 
     /** Prepares the change of settings. Nothing on the host changes until {@link #run} is called. */
@@ -40,8 +43,8 @@ final class SettingsSwitch {
     }
 
     /**
-     * Returns the active firewall if Onlink has opened it. Firewall rules apply to the whole host, so the result is
-     * empty for any settings file but the default file.
+     * Returns the host's active firewall if Onlink has added rules to it. Firewall rules apply to the whole host, so
+     * the result is empty unless {@code config} comes from the default settings file.
      */
     private static Optional<HostFirewall> opened(Config config) throws ExitException {
         return Undo.exist() && config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString())
@@ -50,8 +53,8 @@ final class SettingsSwitch {
     }
 
     /**
-     * Updates the firewall for settings that the agent already uses, after an edit by hand or an interrupted command.
-     * Returns whether a rule was changed.
+     * Adapts the firewall to settings that the agent already uses. That is needed after the user has edited the
+     * settings file by hand, or a change of settings was interrupted. Returns whether a rule was changed.
      */
     static boolean finishFirewall(Config config, PrintStream out) throws ExitException {
         return opened(config).isPresent()
@@ -63,15 +66,17 @@ final class SettingsSwitch {
     }
 
     /**
-     * Applies the edit and restarts the agent. The agent must become ready, and connected if it was connected before.
+     * Changes the settings file and restarts the agent. The agent must then become ready, and must reach a peer again
+     * if it was connected to one before.
      *
-     * @param insists whether the new settings stay if the agent runs but does not reach that stage
+     * @param insists whether to keep the new settings if the restarted agent runs but is not ready or not connected
      */
     void run(SettingsEdit edit, boolean insists) throws ExitException {
         Optional<Progress.Stage> stage =
                 AgentClient.at(before.location()).progress().map(Progress::stage);
         boolean wasReady = stage.isPresent() && stage.get().compareTo(Progress.Stage.WAITING) > 0;
-        // The old ports stay open for now, because peers use them until they learn of the change.
+        // The firewall keeps the ports of the old settings open during the restart, because peers use these ports until
+        // they learn of the new settings.
         Openings both = Openings.of(after).and(Openings.of(before));
         edit.apply();
         boolean restarted = false;

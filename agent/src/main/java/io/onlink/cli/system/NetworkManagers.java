@@ -18,22 +18,22 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Hides the links of the mesh from systemd-networkd and NetworkManager, which would remove the agent's addresses and
- * routes. A manager also removes its own configuration from a link that becomes hidden. So Onlink never hides a link
- * that another program has configured.
+ * Marks the links of the mesh as unmanaged in systemd-networkd and NetworkManager, which would otherwise remove the
+ * agent's addresses and routes. Both programs remove their own configuration from a link that becomes unmanaged. So
+ * Onlink never marks a link that another program has configured.
  */
 public final class NetworkManagers {
     /**
-     * This is the name of the undo script. The service runs {@link #hideLinks} at its start if this script is missing
-     * or older than the settings.
+     * This is the name of the script that reverts {@link #hideLinks}. The script also serves as a timestamp: the
+     * systemd service runs {@link #hideLinks} at its start if the script is missing or older than the settings file.
      */
     private static final String UNDO = "network-managers";
 
     private NetworkManagers() {}
 
     /**
-     * Returns whether another program has configured the link. That is so if a network manager's file names the link,
-     * or if the link has an address or a tunnel route of another program.
+     * Returns whether a program other than Onlink has configured the link {@code name}. That is so if a configuration
+     * file of a network manager names the link, or if the link has an address or a tunnel route that is not Onlink's.
      */
     public static boolean isConfigured(String name, Config config, LinuxKernel kernel) throws KernelException {
         Link link = new RecordingKernel(kernel, kernel, OriginalState.in(config.stateDir()))
@@ -51,10 +51,11 @@ public final class NetworkManagers {
 
     /**
      * Tells systemd-networkd and NetworkManager to leave the links of the mesh alone. Skips each link that is already
-     * hidden from them, or that another program has configured.
+     * marked as unmanaged, or that another program has configured.
      */
     public static void hideLinks(Config config) throws ExitException {
-        // The kernel creates tunl0 beside a tunnel of any name, and a networkd file for all links would set tunl0 up.
+        // The set includes tunl0 (Link.FALLBACK), because the kernel creates it beside any IPIP tunnel, and a
+        // systemd-networkd file that matches all links would bring it up.
         Set<String> links =
                 new TreeSet<>(List.of(Device.PREFIX + "*", ResolverFiles.LINK, Link.FALLBACK, config.tunnel()));
         config.bridge().ifPresent(links::add);
@@ -68,7 +69,8 @@ public final class NetworkManagers {
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }
-        // Both managers read /run too. With a read-only /etc, the service writes the files there after each boot.
+        // systemd-networkd and NetworkManager also read configuration files under /run. If /etc is read-only, Onlink's
+        // systemd service writes its files under /run after each boot.
         String root = Files.isWritable(Path.of("/etc")) ? "/etc" : "/run";
         if (root.equals("/etc")) {
             noteUndo();
@@ -89,8 +91,8 @@ public final class NetworkManagers {
     }
 
     /**
-     * Writes the script with which {@code onlink reset} or a purge removes the files that hide links from the network
-     * managers. The script also removes such files that the user has written.
+     * Writes the script with which {@code onlink reset} or a purge of the package deletes the files that mark Onlink's
+     * links as unmanaged. The script also deletes files with the same name pattern that the user has written.
      */
     public static void noteUndo() throws ExitException {
         Undo.note(UNDO, """

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs other programs of this host, without input and with English output. A program gets a list of arguments, so that no value
- * can become a command.
+ * Runs other programs of this host, with empty standard input and with English output. Arguments are passed as a list
+ * and not through a shell, so that no value can inject a command.
  */
 public final class Programs {
     /** A shell returns this exit status for a command that does not exist. */
     private static final int NOT_FOUND = 127;
 
-    /** The search path gets the usual directories, because cloud-init and cron leave out some of them. */
+    /** The search path is $PATH plus the standard system directories, because cloud-init and cron omit some. */
     private static final String PATH =
             System.getenv().getOrDefault("PATH", "/usr/local/bin") + ":/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -28,7 +28,7 @@ public final class Programs {
             return status == 0;
         }
 
-        /** Returns the output of a successful program. Otherwise throws an error that contains the output. */
+        /** Returns the program's output if it has succeeded. Otherwise throws the error "cannot WHAT: OUTPUT". */
         public String orThrow(String what) throws ExitException {
             if (!succeeded()) {
                 throw ExitException.unavailable("cannot " + what + ": " + output);
@@ -49,15 +49,15 @@ public final class Programs {
                 .findFirst();
     }
 
-    /** Runs a step of the script {@code onlink-units}. */
+    /** Runs Onlink's helper script {@code onlink-units} with the subcommand {@code name} and these arguments. */
     static Result step(String name, String... arguments) {
         String script = System.getProperty("onlink.launcher.home") + "/bin/onlink-units";
         return run(Stream.concat(Stream.of(script, name), Stream.of(arguments)).toArray(String[]::new));
     }
 
     /**
-     * Runs a shell script. The script must contain no text from the agent, which has fewer rights than the caller.
-     * {@code ArchitectureTest} lists the allowed callers.
+     * Runs a shell script. The script must contain no text received from the agent process, which has fewer privileges
+     * than the calling command. {@code ArchitectureTest} lists the classes that may call this method.
      */
     public static Result shell(String script) {
         return run("/bin/sh", "-c", script);

@@ -61,8 +61,8 @@ public final class Service {
     }
 
     /**
-     * Returns the directory into which Onlink's archive was unpacked. The result is empty if Onlink did not come from
-     * an archive, or if the service's sandbox may hide that directory.
+     * Returns the directory into which Onlink's release archive was unpacked. The result is empty if Onlink was not
+     * installed from an archive, or if systemd's sandbox may hide that directory from the agent.
      */
     private static Optional<Path> archive() {
         return Optional.ofNullable(System.getProperty("onlink.launcher.home"))
@@ -84,8 +84,8 @@ public final class Service {
     }
 
     /**
-     * Returns whether this output of {@code systemctl show} indicates a failure. The number of restarts counts too,
-     * because systemd resets the result at each automatic restart.
+     * Returns whether this output of {@code systemctl show} indicates that the service has failed. A running service
+     * with NRestarts above 0 counts as failed too, because systemd resets Result at each automatic restart.
      */
     static boolean hasFailed(String properties) {
         List<String> lines = properties.lines().toList();
@@ -148,8 +148,9 @@ public final class Service {
     }
 
     /**
-     * Returns a problem if a boot does not start the unit that writes the access rules. Units that were copied by hand
-     * lack the symbolic link that enables this unit.
+     * Returns a problem if systemd does not start {@code onlink-access.service} at boot. That unit installs this host's
+     * packet filter rules for access from the mesh. If the unit files were copied by hand, the symbolic link that
+     * enables the unit is missing.
      */
     public static Optional<Problem> accessProblem() {
         return Programs.run("systemctl", "show", "--property=WantedBy", ACCESS_UNIT)
@@ -164,8 +165,9 @@ public final class Service {
     }
 
     /**
-     * Returns the files that let the service write the CNI directory, each with its text. With an automatic subnet,
-     * each boot also deletes the CNI file, so that containers wait until the agent has its subnet.
+     * Returns the path and content of each systemd configuration file that the service needs to write the CNI
+     * directory. If the agent chooses its subnet itself, these files also make each boot delete Onlink's CNI
+     * configuration, so that containers wait until the agent has a subnet.
      */
     private static Map<Path, String> cniFiles(Config config) {
         Path directory = config.cni().orElse(null);
@@ -193,7 +195,10 @@ public final class Service {
         return false;
     }
 
-    /** Lets the service write the CNI directory. Restarts a running agent, which needs the new Unix group for that. */
+    /**
+     * Lets the service write the CNI directory, through a new Unix group. Restarts a running agent, so that its process
+     * gets that group.
+     */
     public static void allowCni(Config config) throws ExitException {
         if (!lacksCniFiles(config)) {
             return;
@@ -232,8 +237,8 @@ public final class Service {
     }
 
     /**
-     * Returns the end of an error message, with the last error in the service's log. The caller must append nothing,
-     * because that error can end with a command for the user to copy.
+     * Returns a suffix for an error message, which quotes the last error in the service's journal. The caller must
+     * append nothing to it, because the quoted error can end with a command for the user to copy.
      */
     public static String lastError() {
         return Programs.run("journalctl", "--unit=" + NAME, "--lines=50", "--output=cat")

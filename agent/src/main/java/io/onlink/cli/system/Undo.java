@@ -8,15 +8,18 @@ import java.util.stream.Stream;
 
 /**
  * Manages the scripts in {@code /etc/onlink/undo}. Each script reverts what a command of Onlink has changed in the
- * files of another program. {@code onlink reset} runs the scripts. So does a purge of the package, when Onlink itself
- * is already deleted.
+ * files of another program. {@code onlink reset} runs the scripts. A purge of the package runs them too, at a time when
+ * the Onlink program is already deleted.
  */
 public final class Undo {
     private static final Path DIRECTORY = ConfigReader.DEFAULT_FILE.resolveSibling("undo");
 
     private Undo() {}
 
-    /** Stores the script that reverts a change. Call this first, so that an interrupted change is reverted too. */
+    /**
+     * Stores a shell script that reverts a change to this host. Call this before making the change, so that an
+     * interrupted change can be reverted too.
+     */
     public static void note(String name, String script) throws ExitException {
         HostFiles.update(DIRECTORY.resolve(name), script + "\n");
     }
@@ -33,7 +36,7 @@ public final class Undo {
         }
     }
 
-    /** Returns whether an undo script exists for the program of this name, which means that Onlink has changed it. */
+    /** Returns whether an undo script exists for the program {@code name}, whose files Onlink has then changed. */
     static boolean has(String name) {
         return DIRECTORY.resolve(name).toFile().exists();
     }

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This class decides which advertisements from gossip count, and gives them to the {@link MemberTable}. An
- * advertisement must pass the {@link NodeKeyCheck}. It must not come from an earlier start of this agent, or from a
- * newcomer with a name that is in use. Only the loop's thread uses this class.
+ * This class decides which advertisements (a host's name, address and subnets) from gossip are valid, and gives them to
+ * the {@link MemberTable}. An advertisement must pass the {@link NodeKeyCheck}. It must not come from an earlier run of
+ * this agent, or from a new host with a name that is in use. Only the agent's main thread uses this class.
  */
 final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -53,7 +53,10 @@ final class Admission {
         this.duplicates = new RecentDuplicates(self);
     }
 
-    /** Returns whether {@link #judge} has work, because gossip has reported something or a wait has ended. */
+    /**
+     * Returns whether {@link #judge} must check the members' advertisements again, because gossip has reported
+     * something or the time of a scheduled recheck has come.
+     */
     boolean isDue(EventQueue.Batch batch, long now) {
         return batch.gossip() != null || !batch.confirmed().isEmpty() || untilDue(now) <= 0;
     }
@@ -66,7 +69,10 @@ final class Admission {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Checks gossip's latest list of members, and updates the member table. Returns whether there is news. */
+    /**
+     * Validates the advertisements in gossip's latest list of members, and puts the valid ones into the member table.
+     * Returns whether gossip has reported something or the result of the validation has changed.
+     */
     boolean judge(EventQueue.Batch batch, long now) {
         unchecked = batch.gossip() != null ? batch.gossip() : unchecked;
         MembershipSnapshot before = others;
@@ -106,7 +112,9 @@ final class Admission {
         return others.complete();
     }
 
-    /** Returns the claims that fail the {@link NodeKeyCheck} or cannot be decoded, each with the reason. */
+    /**
+     * Returns a rejection with its reason for each advertisement that fails the {@link NodeKeyCheck} or is malformed.
+     */
     List<Rejection> rejections() {
         List<Rejection> all = new ArrayList<>(keyCheck.rejections());
         others.malformed()

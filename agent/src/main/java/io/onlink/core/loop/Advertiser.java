@@ -17,7 +17,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The advertiser keeps this host's own advertisement up to date, and answers the hosts that choose a subnet. */
+/**
+ * This class keeps the name, address and subnets that this host advertises through gossip up to date. It also tells new
+ * hosts that choose a subnet automatically whether this host agrees to their choice.
+ */
 final class Advertiser {
     final LocalClaim claim;
 
@@ -36,9 +39,11 @@ final class Advertiser {
     }
 
     /**
-     * Ranks this host's claim among the others, and agrees or objects to the subnets that new hosts want.
+     * Updates the rank of this host's advertisement, which decides conflicts with other hosts. Then agrees or objects
+     * to the subnets that new hosts want to take.
      *
-     * @param routed the peers that have routes
+     * @param claims the advertisements of the other hosts
+     * @param routed the peers that this host routes to
      * @param complete whether gossip has learned all members
      */
     void answer(List<Advertisement> claims, List<Peer> routed, boolean complete, long now) {
@@ -58,19 +63,22 @@ final class Advertiser {
         }
     }
 
-    /** Returns whether to wait for members. A mesh's only seed cannot ask for them, so they must find that seed. */
+    /**
+     * Returns whether this host must still wait for members before it agrees to a new host's subnet. A mesh's only seed
+     * has no other seed to ask for the member list after a restart, so it waits for the members to contact it.
+     */
     private boolean awaitsMembers(long now) {
         return !context.newMesh
                 && context.membership.isOnlySeed()
                 && now - startedAt < SubnetChoice.SETTLE_ALONE.toNanos();
     }
 
-    /** Advertises the LANs, the MTU and the services that this host has now. */
+    /** Updates this host's advertisement with its current LANs, MTU and service instances. */
     void follow(Dump dump) {
         attach(settings.attachment(dump).offering(context.instances.get()));
     }
 
-    /** Stops offering the LANs for which another working gateway exists, and returns these LANs. */
+    /** Stops advertising each LAN that another working host also routes for the mesh, and returns these LANs. */
     List<Prefix> handOverLans(PeerView view) {
         Set<NodeName> unfit = new HashSet<>(members.yielding());
         unfit.add(settings.name());

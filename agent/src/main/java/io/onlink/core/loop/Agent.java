@@ -13,27 +13,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The agent is one loop: it waits for events, and then runs a pass.
+ * The agent is one loop: it waits for events, and then runs a pass. A pass is one reconciliation of the kernel's links
+ * and routes with the list of peers.
  *
- * <p>An event only says that something may have changed. It never carries the work. Each pass compares all peers with
- * the whole state of the kernel again, so a start, a join, a leave, a repair and a retry all take the same path. Many
- * events can share one pass, and a lost event costs only the time until the next pass. {@link Passes} has the steps of
- * a pass, and this class decides only when one runs.
+ * <p>An event only says that something may have changed, not what to do. Each pass compares all peers with the whole
+ * state of the kernel again, so the same code handles a start, a join, a leave, a repair and a retry. Many events can
+ * share one pass, and a lost event only delays a change until the next pass. {@link Passes} has the steps of a pass,
+ * and this class decides only when one runs.
  *
  * <p>The loop runs on the thread {@code main}, and owns the peers and the routes. Other threads reach it through the
- * {@link EventQueue}, and read the immutable {@link PassReport}. The usual mistake is to do slow work in an observer of
- * that report, such as a DNS lookup or a write to the disk. That work delays every route, so it needs its own thread.
+ * {@link EventQueue}, and read the immutable {@link PassReport}. Observers of that report run on the loop's thread, so
+ * slow work in them, such as a DNS lookup or a write to the disk, delays every route. Such work needs its own thread.
  */
 public final class Agent {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
-    /** If a pass starts this much later than it was due, the process was paused and has missed gossip. */
+    /** If the agent's loop wakes up more than this late, it assumes that the process was paused and missed gossip. */
     private static final Duration PAUSED = Duration.ofSeconds(1);
 
     /** After a pause of the process, gossip needs this time to hear which members are alive. */
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
-    /** Above this many peers, gossip that changes no claim causes no immediate pass. Only the status is late. */
+    /**
+     * Above this many peers, gossip that changes no host's advertisement causes no immediate reconciliation of routes.
+     * This delays only the status output.
+     */
     static final int LARGE_MESH = 1000;
 
     private final NodeSettings settings;
@@ -44,20 +48,26 @@ public final class Agent {
     private final RepairBackoff backoff = new RepairBackoff();
     private final Lag lag = new Lag();
 
-    /** The loop wakes up for one of these reasons, which decides how soon a pass runs. */
+    /** The agent's loop wakes up for one of these reasons, which decides how soon it reconciles the routes. */
     private enum Wake {
-        /** A peer or a path has changed, so a pass runs at once. */
+        /** A peer or the network path to a peer has changed, so the routes are reconciled at once. */
         CHANGE,
-        /** A large mesh has news that changes no claim, so the pass can wait. */
+        /** Gossip in a large mesh has changed no host's advertisement, so the reconciliation of routes can wait. */
         MINOR_NEWS,
-        /** The kernel has reported a change, which may need a repair. */
+        /** The kernel has reported a network change, so the agent may have to repair its links or routes. */
         KERNEL,
-        /** A liveness probe is due, or a probe's result or a check of claims has changed nothing. */
+        /**
+         * No peer has changed: the loop woke up only to send a liveness probe, to read a probe's result or to recheck
+         * advertisements.
+         */
         NO_NEWS,
         TIMER
     }
 
-    /** Creates the loop of the host that advertises {@code self}. A seeded {@code random} makes tests repeatable. */
+    /**
+     * Creates the agent for this host, whose own advertisement is {@code self}. Tests pass a {@code random} with a
+     * fixed seed to be repeatable.
+     */
     public Agent(NodeSettings settings, Advertisement self, AgentContext context, RandomGenerator random) {
         this.settings = settings;
         this.context = context;
@@ -104,12 +114,18 @@ public final class Agent {
         }
     }
 
-    /** Stops offering the LANs that another host offers too, and returns these LANs. Call it after {@link #run}. */
+    /**
+     * Stops advertising the LANs that another host also routes for the mesh, and returns these LANs. Call this method
+     * after {@link #run} has returned.
+     */
     public List<Prefix> handOverLans() {
         return passes.handOverLans();
     }
 
-    /** Records how late the loop is. Kernel notifications may be delayed on purpose, so their wait does not count. */
+    /**
+     * Records how long the agent's loop took to react to a queued event, or to a timer that expired at {@code due}. The
+     * waiting time of kernel notifications does not count, because the loop may delay them on purpose.
+     */
     private void measureLag(EventQueue.Batch batch, long due) {
         long now = context.clock.getAsLong();
         long since = batch.times().queuedAt().orElse(batch.fromKernel() ? now : due);
@@ -117,10 +133,10 @@ public final class Agent {
     }
 
     /**
-     * Extends the deadlines if the process was paused. A peer may be back while its gossip is still unread, so its
-     * routes must not expire first.
+     * Postpones the timeouts that remove routes, if the process was paused. A lost peer may have returned during the
+     * pause, and the routes to it must not expire before this agent has read the peer's gossip.
      *
-     * @param due when the next pass should have started at the latest
+     * @param due when the agent's loop should have woken up at the latest
      */
     void resumed(long due) {
         long now = context.clock.getAsLong();
@@ -132,12 +148,12 @@ public final class Agent {
         }
     }
 
-    /** Returns how late the loop has been recently. Any thread may read the result. */
+    /** Returns the recent delays with which the agent's loop has reacted to events. Any thread may read them. */
     public Lag lag() {
         return lag;
     }
 
-    /** Applies a batch of events to the peers, and runs a pass if that is needed. */
+    /** Applies a batch of events to the list of peers, and reconciles the routes if that is needed. */
     void handle(EventQueue.Batch batch) {
         long now = context.clock.getAsLong();
         switch (takeIn(batch, now)) {
@@ -170,7 +186,7 @@ public final class Agent {
         return judged || asking ? Wake.NO_NEWS : Wake.TIMER;
     }
 
-    /** Applies the newest list of members from gossip. Returns whether that list has news. */
+    /** Applies the newest list of members from gossip. Returns whether anything about the members may have changed. */
     private boolean takeGossip(EventQueue.Batch batch, long now) {
         boolean wasComplete = passes.admission.isComplete();
         boolean news = passes.admission.judge(batch, now);
@@ -192,7 +208,10 @@ public final class Agent {
         return changed;
     }
 
-    /** Runs a pass if one is due, and otherwise only sends the liveness probes, which repeat every two seconds. */
+    /**
+     * Reconciles the routes if that is due. Otherwise only sends the liveness probes that are due. These probes go
+     * every two seconds to hosts whose agents no longer answer.
+     */
     private void passOnlyIfDue(Trigger trigger, EventQueue.Batch batch, long now) {
         if (untilPass(now) <= 0) {
             pass(trigger, batch);
@@ -221,7 +240,10 @@ public final class Agent {
         passes.publish(report, end);
     }
 
-    /** Returns how long the loop may wait for events, in nanoseconds. The clock may start anywhere, also below 0. */
+    /**
+     * Returns the nanoseconds from {@code now} until the agent's loop has timed work to do. {@code now} comes from a
+     * monotonic clock and may be negative.
+     */
     long idle(long now) {
         return Math.min(Math.min(untilPass(now), passes.admission.untilDue(now)), untilQuestion(now));
     }
@@ -230,14 +252,14 @@ public final class Agent {
         return members.untilDue(now).orElse(Long.MAX_VALUE);
     }
 
-    /** Returns the nanoseconds until a pass is due without any event. */
+    /** Returns the nanoseconds until the routes must be reconciled again, even if no event arrives. */
     private long untilPass(long now) {
         return Math.min(
                 Math.min(schedule.untilPass(now), passes.adoption.untilEnd(now)),
                 members.untilChange(now).orElse(Long.MAX_VALUE));
     }
 
-    /** Returns how long a pass must wait if only kernel notifications ask for it, in nanoseconds. */
+    /** Returns the nanoseconds by which to delay a reconciliation that only kernel notifications have triggered. */
     long pause(long now) {
         return backoff.pause(now);
     }

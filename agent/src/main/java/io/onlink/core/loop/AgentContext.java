@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The context connects the agent's loop to the kernel, to gossip and to the features.
+ * The context connects the agent's main loop to the kernel, to gossip and to optional parts such as path probes.
  *
  * <p>The constructor takes the parts that every agent needs. The other parts do nothing unless they are set.
  */
@@ -48,25 +48,31 @@ public final class AgentContext {
         this.clock = clock;
     }
 
-    /** Sets how a silent peer's host is probed for liveness. The result must go to {@link EventQueue#answered}. */
+    /**
+     * Sets the function that probes whether a peer's host is still up when its agent no longer answers gossip. The
+     * function must report the result to {@link EventQueue#answered}.
+     */
     public AgentContext askHosts(Consumer<Advertisement> ask) {
         askHost = ask;
         return this;
     }
 
-    /** Sets the consumer that gets the report of each pass, on the loop's thread. */
+    /** Sets the consumer that gets a report after each reconciliation of routes, on the agent's main thread. */
     public AgentContext reportTo(Consumer<PassReport> consumer) {
         reports = consumer;
         return this;
     }
 
-    /** Sets where this host's claim is stored when its generation or seniority changes, so a restart keeps both. */
+    /**
+     * Sets the function that saves this host's own advertisement, so that a restart keeps two counters in it: the
+     * generation, which orders the runs of this agent, and the seniority, which decides conflicts about subnets.
+     */
     public AgentContext storeClaim(Consumer<Advertisement> store) {
         claimStore = store;
         return this;
     }
 
-    /** Sets the peers that the agent had before its restart. They get routes until another host responds. */
+    /** Sets the peers that the agent had before its restart. This host routes to them until another host responds. */
     public AgentContext cachedPeers(List<Advertisement> peers) {
         cachedPeers = peers;
         return this;
@@ -84,15 +90,17 @@ public final class AgentContext {
         return this;
     }
 
-    /** Sets the record of the peers that have proven a remaining mesh key after a key was deleted. */
+    /** Sets the object that tracks, after a mesh key was deleted, which peers have proven to own another valid key. */
     public AgentContext keyProofs(KeyProofs proofs) {
         keyProofs = proofs;
         return this;
     }
 
     /**
-     * Sets the sources of probe results. Each pass takes a table from {@code tables} to choose carriers and MTUs. The
-     * report of the pass gives {@code newest} to the features.
+     * Sets the sources of the results of path probes to peers.
+     *
+     * @param tables supplies a snapshot of the results, from which a reconciliation chooses tunnel types and MTUs
+     * @param newest the live results, which the report of each reconciliation passes on to its readers
      */
     public AgentContext paths(Supplier<PathFacts> tables, ProbeResults newest) {
         paths = tables;
@@ -100,25 +108,28 @@ public final class AgentContext {
         return this;
     }
 
-    /** Sets the hosts that commands take out of the mesh. */
+    /** Sets the hosts that the agent must refuse after {@code onlink remove} or a change of the mesh key. */
     public AgentContext exclusions(Exclusions hosts) {
         exclusions = hosts;
         return this;
     }
 
-    /** Sets the register of hosts that the loop keeps up to date. */
+    /** Sets the persistent record of all other known hosts, reachable or not, which the agent keeps up to date. */
     public AgentContext register(HostRegister hosts) {
         register = hosts;
         return this;
     }
 
-    /** Sets whether the mesh key was made for this start, so that there are no earlier members. */
+    /**
+     * Sets whether the agent runs for the first time since {@code onlink init} created the mesh key. Such a mesh has no
+     * earlier members to wait for.
+     */
     public AgentContext newMesh(boolean isNew) {
         newMesh = isNew;
         return this;
     }
 
-    /** Sets the source of the service instances that this host advertises. Each pass reads that source. */
+    /** Sets the source of the service instances that this host advertises. Each reconciliation reads that source. */
     public AgentContext instances(Supplier<List<Instance>> offered) {
         instances = offered;
         return this;

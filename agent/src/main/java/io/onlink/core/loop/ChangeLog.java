@@ -16,22 +16,25 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This class logs the changes of each reconcile pass, with one line for each change. */
+/** This class logs what each reconciliation has changed in the kernel and among the peers, one line per change. */
 final class ChangeLog {
-    /** At most this many changes of a pass get their own line. Of the other changes, only the number is logged. */
+    /** At most this many kernel changes of one reconciliation get their own log line. The rest are only counted. */
     private static final int MAX_LINES = 50;
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
 
     private final RejectionLog rejections = new RejectionLog();
 
-    /** The map names the previous pass's peers by node IP, because a deleted route's peer may be gone by now. */
+    /**
+     * This map has the name of each peer of the previous reconciliation, by node IP. It lets the log line for a deleted
+     * route name a peer that is no longer a member.
+     */
     private Map<Ipv4, NodeName> names = Map.of();
 
     /**
-     * Logs the kernel changes and the rejected claims of a pass.
+     * Logs the kernel changes that one reconciliation has made, and the advertisements of hosts that it has rejected.
      *
-     * @return the rejected claims that were logged, each with the text of its log line
+     * @return the rejections that were logged, each with the text of its log line
      */
     List<Rejection> pass(String reason, ReconcileResult result, long nowNanos) {
         Map<Ipv4, NodeName> now = new HashMap<>();
@@ -51,7 +54,7 @@ final class ChangeLog {
         return name == null ? "" : "peer " + name + ", ";
     }
 
-    /** Logs the peers that have become silent, have returned or have departed since the last call. */
+    /** Logs the peers that have stopped answering gossip, have returned or have departed since the last call. */
     void members(MemberTable members, Map<NodeName, Departure> departures) {
         for (MemberTable.Change change : members.changes()) {
             LOG.debug("{}: {} to {}: {}", change.name(), change.from(), change.to(), change.reason());

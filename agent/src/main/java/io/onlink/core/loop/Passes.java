@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** This class runs the passes of the {@link Agent}, and keeps what each pass needs from the pass before. */
+/**
+ * This class runs the passes of the {@link Agent}, and keeps the state that carries over from one pass to the next. A
+ * pass is one reconciliation of the kernel's links and routes with the list of peers.
+ */
 final class Passes {
     private final NodeSettings settings;
     private final AgentContext context;
@@ -34,7 +37,7 @@ final class Passes {
     private final ChangeLog changeLog = new ChangeLog();
     private final LoopProblems problems = new LoopProblems();
 
-    // The agent also updates admission and adoption between the passes.
+    // The next two fields are not private, because the class Agent also updates them between reconciliations.
     final Admission admission;
     final Adoption adoption = new Adoption();
 
@@ -42,7 +45,10 @@ final class Passes {
     private List<Hop> hops = List.of();
     private @Nullable List<Advertisement> storedPeers;
 
-    /** An outcome says what a pass has done to the kernel. The result is null if the kernel could not be used. */
+    /**
+     * An outcome says what one reconciliation has changed in the kernel. {@code result} is null if reading or writing
+     * the kernel has failed.
+     */
     private record Outcome(
             @Nullable ReconcileResult result,
             List<Change> repairs,
@@ -61,10 +67,10 @@ final class Passes {
     }
 
     /**
-     * Runs one pass, and returns its report. The caller must then call {@link #publish}.
+     * Reconciles the kernel with the peers once, and returns a report. The caller must then call {@link #publish}.
      *
-     * @param overrun whether the kernel has dropped notifications
-     * @param gossipAt when the first gossip that led to this pass arrived
+     * @param overrun whether the kernel has dropped netlink notifications
+     * @param gossipAt the arrival time of the first gossip that led to this reconciliation
      */
     PassReport run(Trigger trigger, boolean overrun, OptionalLong gossipAt, PassSchedule schedule) {
         long start = context.clock.getAsLong();
@@ -101,7 +107,10 @@ final class Passes {
                 context.probes);
     }
 
-    /** Gives the report to the features, and starts the work that needs the routes of its pass. */
+    /**
+     * Gives the report of a reconciliation to its observers. Then starts the work that had to wait for the new routes,
+     * such as liveness probes to lost hosts.
+     */
     void publish(PassReport report, long now) {
         drift.passed(report);
         context.reports.accept(report);
@@ -129,7 +138,8 @@ final class Passes {
             return new Outcome(null, List.of(), Optional.empty(), List.of());
         }
         Optional<Change.SetMtu> newMtu = drift.newMtu(result);
-        // Only a change that the agent had no reason to make is a repair of what another program did.
+        // Kernel changes count as repairs of another program's interference only if the agent's own desired state has
+        // not changed since the previous reconciliation.
         boolean intended =
                 adoptionEnds || !result.view().equals(view()) || !result.hops().equals(hops);
         List<Change> repairs = intended ? List.of() : drift.repairs(result, newMtu);
@@ -157,8 +167,9 @@ final class Passes {
     }
 
     /**
-     * Stores the peers for the next start. If all peers have lost their routes, the last list stays, because this host
-     * may be isolated. After a leave or a deleted key, even an empty list is stored, so that those peers do not return.
+     * Saves the peers that this host routes to, for the agent's next start. An empty list normally does not replace the
+     * saved one, because this host may only be isolated. It does after a peer has left the mesh or a mesh key was
+     * deleted, so that a restart does not restore the routes to such peers.
      */
     private void storePeers() {
         boolean keyDeleted = context.keyProofs.isPending();
@@ -170,7 +181,8 @@ final class Passes {
                 .filter(member -> member != null && context.keyProofs.mayStore(member))
                 .toList();
         if (peers.equals(storedPeers)) {
-            // Equal claims may be other objects, and the next comparison is faster with the new objects.
+            // The lists are equal, but their elements may be different instances. Keeping the new instances lets the
+            // equals() call above succeed by identity next time, which is faster.
             storedPeers = peers;
         } else if (!peers.isEmpty() || members.left() > 0 || keyDeleted) {
             storedPeers = peers;
@@ -214,12 +226,15 @@ final class Passes {
                 members.silent());
     }
 
-    /** Returns the peers that the last successful pass has routed. */
+    /** Returns the peers that this host routes to, as of the last successful reconciliation. */
     PeerView view() {
         return last.view;
     }
 
-    /** Returns whether a pass would find the same claims as the last pass, so that it could change only the status. */
+    /**
+     * Returns whether the hosts' advertisements are the same as in the last reconciliation, so that another
+     * reconciliation could change only the status output and no route.
+     */
     boolean hasSameClaims(long now) {
         return status.viewComplete() == admission.isComplete()
                 && view().absent().equals(members.absentAddresses())

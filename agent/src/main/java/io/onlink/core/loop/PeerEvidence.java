@@ -10,14 +10,14 @@ import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.core.route.plan.Way;
 import java.util.Optional;
 
-/** This class tells the {@link MemberTable} what the last pass has found out about each peer. */
+/** This class tells the {@link MemberTable} whether and how this host reached each peer at the last reconciliation. */
 final class PeerEvidence implements MemberTable.Evidence {
     private final AgentContext context;
 
-    /** The last successful pass has routed these peers. */
+    /** This host routes to these peers, as of the last successful reconciliation. */
     PeerView view = PeerView.EMPTY;
 
-    /** The last pass has reached the peers by these carriers. */
+    /** This index has the tunnel type (such as IPIP or WireGuard) that the last reconciliation chose for each peer. */
     PeerIndex index = PeerIndex.NONE;
 
     PeerEvidence(AgentContext context) {
@@ -38,7 +38,9 @@ final class PeerEvidence implements MemberTable.Evidence {
     public Optional<Absence> absence(NodeName name) {
         var ways = index.named(name).orElse(null);
         Peer peer = view.named(name).orElse(null);
-        // A neighbour whose private address is still untested is not probed: a route would count as a passed test.
+        // This host discards the traffic to a peer on its LAN until a test has shown that the peer really has its
+        // private address (isDeadEnd). If such a peer is lost, this host does not probe for its return, because the
+        // probe needs a route, and an installed route would count as a passed test.
         if (ways == null || peer == null || ways.uses(way -> way.carrier().isDeadEnd())) {
             return Optional.empty();
         }
@@ -47,7 +49,11 @@ final class PeerEvidence implements MemberTable.Evidence {
         return Optional.of(new Absence(peer, ways.uses(Way::isRelayed), keepsRoute));
     }
 
-    /** Bars absent hosts after any deleted key or removal, because a kernel's answer cannot prove membership. */
+    /**
+     * Returns whether the routes to a lost host must stay removed even if its kernel answers a probe. That is so if
+     * {@code host} was removed from the mesh, and for all hosts shortly after any removal or the deletion of a mesh
+     * key, because a kernel's answer does not prove membership.
+     */
     @Override
     public boolean mustNotReturn(Advertisement host) {
         return context.exclusions.isRemoved(host)

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** This class decides which claims get routes on this host, given the addresses and links that the host has now. */
+/** This class decides to which peers and advertised subnets this host routes, given its own addresses and links. */
 final class PeerSelection {
     private final NodeSettings settings;
     private final AgentContext context;
@@ -25,7 +25,10 @@ final class PeerSelection {
     private final Set<Ipv4> seedAddresses = new HashSet<>();
     private @Nullable Decided decided;
 
-    /** A decision is kept with its inputs, because most passes have the same inputs as the pass before. */
+    /**
+     * This record caches the selected peers ({@code view}) with the inputs of that selection, because most
+     * reconciliations have the same inputs as the one before.
+     */
     private record Decided(LocalConstraints here, List<Advertisement> claims, Set<NodeName> yielding, PeerView view) {}
 
     PeerSelection(
@@ -38,7 +41,10 @@ final class PeerSelection {
         settings.seeds().forEach(seed -> seed.address().ifPresent(seedAddresses::add));
     }
 
-    /** Returns the peers to route to, and the reasons for all refused claims. {@code before} is the last result. */
+    /**
+     * Returns the peers to route to, and a reason for each refused advertisement. {@code claims} has the advertisements
+     * of the other hosts, and {@code before} is the result of the previous reconciliation.
+     */
     PeerView select(Dump dump, Advertisement self, List<Advertisement> claims, PeerView before) {
         LocalConstraints here = constraints(dump, self);
         if (decided == null || !decided.here.equals(here) || !hasDecided(claims)) {
@@ -54,7 +60,10 @@ final class PeerSelection {
         return new PeerView(admitted.peers(), rejections, admitted.lans(), members.absentAddresses());
     }
 
-    /** Returns whether the last decision was made for the same claims and the same gateways of LANs. */
+    /**
+     * Returns whether the cached selection of peers is based on these advertisements, and on the current set of LAN
+     * gateways that no longer answer.
+     */
     boolean hasDecided(List<Advertisement> claims) {
         return decided != null && decided.yielding.equals(members.yielding()) && decided.claims.equals(claims);
     }
@@ -62,7 +71,8 @@ final class PeerSelection {
     private LocalConstraints constraints(Dump dump, Advertisement self) {
         Set<Ipv4> reserved = seedsInUse();
         reserved.addAll(dump.gateways());
-        // An absent host's node IP must stay reachable on the underlay, even if it lies in a routed LAN.
+        // The node IP of a lost host must stay reachable on the underlay, even if that IP lies in a LAN that another
+        // peer advertises.
         members.absent().stream()
                 .map(Advertisement::nodeIp)
                 .filter(ip -> settings.rules().lans().stream().anyMatch(lan -> lan.contains(ip)))
@@ -73,8 +83,8 @@ final class PeerSelection {
     }
 
     /**
-     * Returns the addresses of seeds, which no claim may cover. A resolved name counts only if a member has that
-     * address, because a DNS answer alone must not remove a route.
+     * Returns the addresses of the gossip seeds, which no advertised subnet or LAN may cover. An address from a seed's
+     * DNS name is included only if a member has that address, because a DNS answer alone must not remove a route.
      */
     private Set<Ipv4> seedsInUse() {
         Set<Ipv4> seeds = new HashSet<>(context.membership.seeds());
@@ -89,7 +99,10 @@ final class PeerSelection {
         return seeds;
     }
 
-    /** Adds advice for the user to a rejection of this host's own claim. Other rejections stay as they are. */
+    /**
+     * Adds advice for the user if the rejection is about this host's own subnet or node IP. Returns any other rejection
+     * unchanged.
+     */
     private Rejection withAdvice(Rejection rejection) {
         String advice = switch (rejection.reason()) {
             case CONTESTED, OWN_SUBNET -> context.subnetAdvice;
@@ -103,12 +116,18 @@ final class PeerSelection {
         return new Rejection(rejection.member(), rejection.reason(), text, rejection.subnets());
     }
 
-    /** Returns whether an unwanted route may be deleted now. Routes found at the start are protected for a while. */
+    /**
+     * Returns whether the route to {@code dst}, which no peer needs, may be deleted now. Routes from the agent's
+     * previous run are kept for a while after a start, because gossip may not know all peers yet.
+     */
     boolean mayDelete(Prefix dst) {
         return !adoption.protects(dst) || coversAMember(dst);
     }
 
-    /** Returns whether a route to a LAN covers a member, which may have joined while this agent was stopped. */
+    /**
+     * Returns whether {@code dst} is a LAN prefix that contains a member's node IP. Such a route can be left over if
+     * the member has joined while this agent was stopped.
+     */
     private boolean coversAMember(Prefix dst) {
         return settings.rules().lans().stream().anyMatch(lan -> lan.contains(dst))
                 && members.peers().stream().anyMatch(member -> dst.contains(member.nodeIp()));

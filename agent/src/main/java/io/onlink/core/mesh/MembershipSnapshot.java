@@ -8,14 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A snapshot has everything that gossip knows about the members at one time.
+ * A snapshot has everything that gossip knows about the members at one time. A boot id identifies one run of an agent.
  *
- * @param alive the advertisements of all other members that gossip considers alive, suspects included; several
+ * @param alive the advertisements of all other members that gossip considers alive or only suspects of failure; several
  *     members may have the same name
- * @param left the boot ids of the members that have announced their leave
+ * @param left the boot ids of the members that have announced that they leave the mesh
  * @param malformed the members whose advertisement could not be decoded
  * @param complete whether another member has sent its complete member list, or there is no other seed to ask
- * @param leaveTokens the secrets that members have revealed to prove their leaves, by boot id, in hexadecimal
+ * @param leaveTokens by boot id, the hexadecimal secret that a leaving member has revealed to prove that its
+ *     announcement is not forged
  */
 public record MembershipSnapshot(
         List<Advertisement> alive,
@@ -33,19 +34,22 @@ public record MembershipSnapshot(
         leaveTokens = Map.copyOf(leaveTokens);
     }
 
-    /** Creates a snapshot in which no member has revealed the secret that proves its leave. */
+    /** Creates a snapshot without leave tokens, the secrets with which members prove that they have really left. */
     public MembershipSnapshot(List<Advertisement> alive, Set<Long> left, List<Malformed> malformed, boolean complete) {
         this(alive, left, malformed, complete, Map.of());
     }
 
-    /** Returns whether the sender of this advertisement has left the mesh, with a valid proof if it has a node key. */
+    /**
+     * Returns whether the sender of the advertisement {@code claim} has announced that it leaves the mesh. A sender
+     * with its own key pair (node key) must also have proven that the announcement is authentic.
+     */
     public boolean provesLeave(Advertisement claim) {
         return provesLeave(claim.boot(), claim.key());
     }
 
     /**
-     * Returns whether the agent with this boot id has announced that it leaves the mesh. An agent with a node key must
-     * also have revealed the secret from which its boot id is derived.
+     * Returns whether the agent run with the id {@code boot} has announced that it leaves the mesh. If the agent has a
+     * public key ({@code key}), it must also have revealed the secret from which that id is derived.
      */
     public boolean provesLeave(long boot, Optional<NodeKey> key) {
         if (!left.contains(boot)) {

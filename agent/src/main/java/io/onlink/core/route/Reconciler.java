@@ -33,16 +33,16 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Makes the kernel's links and routes match the peers.
+ * The reconciler configures the kernel's links and routes, so that this host routes to all its peers.
  *
- * <p>The reconciler keeps no list of what it has installed. Each pass reads the whole state from the kernel, computes
- * the desired state, and applies the difference. So the same code adds a new peer, repairs a deleted route, and
- * continues after a crash. The usual mistake is to write to the kernel when an event arrives: that change is lost if
- * the write fails, or if another program undoes it.
+ * <p>The reconciler keeps no list of what it has installed. Each pass (one call of {@link #reconcile}) reads the whole
+ * state from the kernel, computes the desired state, and applies the difference. So the same code adds a new peer,
+ * repairs a deleted route, and continues after a crash. The usual mistake is to write to the kernel when an event
+ * arrives: that change is lost if the write fails, or if another program undoes it.
  *
- * <p>The order of the steps in {@link #reconcile} protects the traffic. The packet guard and IPsec cover a peer before
- * its route exists, and until that route is gone. An unreachable route is added first and deleted last, so that no
- * packet follows the default route in between.
+ * <p>The order of the steps in {@link #reconcile} protects the traffic. The packet filter for tunnel traffic and IPsec
+ * cover a peer before the route to that peer exists, and until that route is gone. An unreachable route is added first
+ * and deleted last, so that no packet follows the default route in between.
  *
  * <p>Only the loop's thread uses this class.
  */
@@ -66,9 +66,9 @@ public final class Reconciler {
     private List<Hop> hops = List.of();
 
     /**
-     * Creates a reconciler, which changes nothing until its first pass.
+     * Creates a reconciler, which changes nothing until {@link #reconcile} is called.
      *
-     * @param maxPlainPeers with more peers, routes use nexthop objects if the kernel supports them
+     * @param maxPlainPeers with more peers than this, routes use nexthop objects if the kernel supports them
      */
     public Reconciler(Kernel kernel, TunnelSettings settings, int maxPlainPeers, List<Protection> protections) {
         this.kernel = kernel;
@@ -77,19 +77,27 @@ public final class Reconciler {
         this.protections = List.copyOf(protections);
     }
 
-    /** Lets the passes choose among these carriers, and not only the IPIP tunnel. Call it before the first pass. */
+    /**
+     * Sets the tunnel types (carriers), such as UDP or WireGuard, that routes may use besides plain IPIP. Call it
+     * before the first reconciliation.
+     */
     public Reconciler with(Carriers others) {
         carriers = others;
         return this;
     }
 
-    /** Lets the passes maintain these unreachable routes too. Call it before the first pass. */
+    /**
+     * Makes the reconciler maintain these routes of type "unreachable" too. Call it before the first reconciliation.
+     */
     public Reconciler with(UnreachableRoutes routes) {
         unreachable = routes;
         return this;
     }
 
-    /** Announces the hosts that lose their routes in the next pass. An expelled host loses its links with them. */
+    /**
+     * Reports departed hosts, before the next reconciliation removes the routes to them. If the mesh no longer trusts
+     * such a host, the tunnel links to that host are deleted too, without the usual delay.
+     */
     public void departed(Map<NodeName, Departure> hosts) {
         unreachable.departed(hosts);
         if (hosts.values().stream().anyMatch(Departure::isExpulsion)) {
@@ -102,13 +110,16 @@ public final class Reconciler {
         }
     }
 
-    /** Returns when unused links, unused ports or stuck WireGuard peers need a pass, in monotonic nanoseconds. */
+    /**
+     * Returns when the next reconciliation is due, in monotonic nanoseconds, to delete unused tunnel links or ports, or
+     * to re-create WireGuard peers that do not answer.
+     */
     public OptionalLong dueAt() {
         return LongStream.concat(devicePlan.dueAt().stream(), stuckPeers.deadlines())
                 .reduce((a, b) -> a - b < 0 ? a : b);
     }
 
-    /** Returns whether the last pass repaired the packet guard after another program had changed it. */
+    /** Returns whether the last reconciliation repaired the tunnel's packet filter after another program's change. */
     public boolean filterRepaired() {
         return protections.stream().anyMatch(Protection::repaired);
     }
@@ -119,24 +130,27 @@ public final class Reconciler {
                 .anyMatch(subnet -> protections.stream().anyMatch(one -> one.relaysFor(subnet.tunnelAddress())));
     }
 
-    /** Returns whether the tunnel was up with its address when the kernel was last read, even by a failed pass. */
+    /**
+     * Returns whether the tunnel was up with its addresses when the kernel was last read, even if an error followed.
+     */
     public boolean tunnelUp() {
         return tunnelUp;
     }
 
-    /** Runs one pass without the results of probes. Such a pass deletes no links of carriers. */
+    /** Reconciles the kernel's routes once, without the results of path probes. Unused tunnel links are kept. */
     public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
             throws KernelException {
         return reconcile(admit, mayDelete, PathFacts.NONE, OptionalLong.empty());
     }
 
     /**
-     * Runs one pass.
+     * Reads the kernel's links and routes once, and changes them so that this host routes to its peers.
      *
      * @param admit selects the peers to route to, given this host's addresses and links
-     * @param mayDelete says which of Onlink's routes may be deleted if no peer wants them
+     * @param mayDelete says which of Onlink's routes may be deleted if no peer needs them
+     * @param facts what is known about the paths to the peers, such as probe results and MTUs
      * @param now a monotonic time in nanoseconds; empty to keep unused links
-     * @throws KernelException if the kernel could not be read or changed at all; the next pass can continue
+     * @throws KernelException if the kernel could not be read or changed at all; the next call can continue
      */
     public ReconcileResult reconcile(
             Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete, PathFacts facts, OptionalLong now)
@@ -160,9 +174,10 @@ public final class Reconciler {
     }
 
     /**
-     * Removes Onlink's routes and nexthop objects, the carriers' links and the tunnel's address, for {@code onlink
-     * leave}. The address stays if another program added it, or has routes that depend on it. Tunnel and bridge stay,
-     * because other programs may use them. The bridge's address stays too: it is the default gateway of the workloads.
+     * Removes Onlink's routes, nexthop objects and additional tunnel links, and the IPIP tunnel's address, for {@code
+     * onlink leave}. That address stays if another program added it, or has routes that depend on it. The IPIP tunnel
+     * and the bridge stay, because other programs may use them. The bridge's address stays too: it is the default
+     * gateway of the local containers and VMs.
      *
      * @return the changes that the kernel has refused
      */
@@ -175,7 +190,8 @@ public final class Reconciler {
                 .map(Link::ownAddresses)
                 .orElse(List.of())
                 .forEach(address -> changes.add(new Change.DeleteAddress(settings.tunnel(), address)));
-        // The unreachable routes go last, because the kernel answers probes as long as it has links and address.
+        // The "unreachable" routes are deleted last, because the kernel answers the peers' probes as long as it has the
+        // tunnel links and the tunnel's address.
         changes.addAll(UnreachableRoutes.deleteAll(dump));
         pass.apply(changes);
         List<Route> leftOver = pass.leftOver(Table.EMPTY);
@@ -195,7 +211,7 @@ public final class Reconciler {
         return dump;
     }
 
-    /** A pass has the steps of {@link #reconcile}, and the results that each step leaves for the following ones. */
+    /** A pass is one run of {@link #reconcile}. Its methods are the steps, and its fields hold their results. */
     private final class Pass {
         private final PathFacts facts;
         private final OptionalLong now;
@@ -215,7 +231,7 @@ public final class Reconciler {
             this.now = now;
         }
 
-        /** Configures the tunnel and the bridge. The packet guard filters a new tunnel before that tunnel is up. */
+        /** Configures the tunnel and the bridge. A new tunnel gets its packet filter before it is set up. */
         void bringUpLinks() throws KernelException {
             restoreProtections();
             List<Change> changes = linkChanges();
@@ -263,7 +279,9 @@ public final class Reconciler {
             plan = Plan.of(carriers, settings, facts, view, dump, blocked);
         }
 
-        /** Adds the missing unreachable routes. Returns the other changes to such routes, which are applied last. */
+        /**
+         * Adds missing "unreachable" routes. Returns the other changes to such routes, for the caller to apply last.
+         */
         List<Change> addUnreachableRoutes() throws KernelException {
             Map<Boolean, List<Change>> changes = Stream.concat(
                             UnreachableRoutes.changes(dump, plan.unreachable()).stream(),
@@ -281,9 +299,10 @@ public final class Reconciler {
             }
         }
 
-        /** Creates and configures the links of carriers, and then the peers of WireGuard. */
+        /** Creates and configures the links for additional tunnel types (carriers), and then the WireGuard peers. */
         void prepareCarriers() throws KernelException {
-            // A link can be configured only when it exists, so each round plans again. No change is tried twice.
+            // A link can be configured only when it exists, so each iteration computes the missing changes again. No
+            // change is tried twice.
             Set<Change> tried = new HashSet<>();
             List<Change> changes;
             do {
@@ -298,9 +317,11 @@ public final class Reconciler {
 
         Table chooseRoutes() {
             List<Hop> chosen = plan.hops(carriers, settings, facts, dump);
-            // An unchanged list stays the same object, so observers can compare two passes without reading it.
+            // An unchanged list of next hops stays the same object, so that the users of the result can detect a change
+            // by comparing references.
             hops = chosen.equals(hops) ? hops : chosen;
-            // A mesh near the limit would otherwise rewrite all its routes whenever a host joins or leaves.
+            // The flag is never reset. Otherwise, a mesh with about maxPlainPeers peers would switch all its routes
+            // between plain routes and nexthop objects whenever a host joins or leaves.
             largeMesh |= view.peers().size() > maxPlainPeers;
             return DesiredTable.of(hops, dump, largeMesh && dump.nexthopObjects());
         }
@@ -317,7 +338,8 @@ public final class Reconciler {
             if (failures.isEmpty()) {
                 routes.addAll(desired.besides(before.routes()));
                 routes.addAll(desired.besides(before.standby()));
-                // Desired standby routes are not left over, even if no main route has their destination.
+                // Standby routes carry only the probes of a tunnel type that is not in use. A desired standby route is
+                // not left over, even if no regular route has its destination.
                 routes.removeAll(new HashSet<>(desired.standby()));
             } else {
                 // After a failure, an old route may still be there in place of the desired route.
@@ -349,7 +371,10 @@ public final class Reconciler {
             }
         }
 
-        /** Removes the rules and policies that no route needs any more, in the opposite order of their creation. */
+        /**
+         * Removes the packet filter rules and IPsec policies that no route needs any more, in the opposite order of
+         * their creation.
+         */
         void unprotectFormerPeers(List<Route> leftOver) throws KernelException {
             plan = plan.keeping(leftOver);
             for (int i = protections.size() - 1; i >= 0; i--) {
@@ -357,7 +382,10 @@ public final class Reconciler {
             }
         }
 
-        /** Describes the pass for probes, status and metrics. The result omits the absent hosts. */
+        /**
+         * Returns the outcome of this reconciliation for path probes, status and metrics. Its plan and next hops omit
+         * absent hosts: lost hosts to which this host routes only to ask whether they are back.
+         */
         ReconcileResult result(Table desired) {
             int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
             if (view.absent().isEmpty()) {

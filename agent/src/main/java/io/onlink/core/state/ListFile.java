@@ -31,32 +31,34 @@ public final class ListFile<T> {
                 .orElse(List.of());
     }
 
-    /** Reads the file {@code subnets}: the subnets of peers that have unreachable routes. */
+    /** Reads the file {@code subnets}: the peers' subnets for which this host installs "unreachable" routes. */
     public static ListFile<Prefix> subnets(StateDirectory state) {
         return new ListFile<>(state, StateFile.SUBNETS, Prefix::parse);
     }
 
-    /** Reads the file {@code fingerprints}: the mesh keys that may have admitted the present peers. */
+    /**
+     * Reads the file {@code fingerprints}: the fingerprints of the mesh keys that current peers may have joined with.
+     */
     public static ListFile<String> fingerprints(StateDirectory state) {
         return new ListFile<>(state, StateFile.FINGERPRINTS, line -> line);
     }
 
-    /** Reads the file {@code dead}: the hosts that have died lately. */
+    /** Reads the file {@code dead}: the hosts that have stopped answering within the last hour. */
     public static ListFile<DeadHost> dead(StateDirectory state) {
         return new ListFile<>(state, StateFile.DEAD, DeadHost::parse);
     }
 
-    /** Reads the file {@code nodes}: the lasting hosts that have not left. */
+    /** Reads the file {@code nodes}: the mesh's other hosts that are not ephemeral, including unreachable ones. */
     public static ListFile<KnownNode> nodes(StateDirectory state) {
         return new ListFile<>(state, StateFile.NODES, KnownNode::parse);
     }
 
-    /** Reads the file {@code reserved}: the subnets of the hosts that the mesh expects back. */
+    /** Reads the file {@code reserved}: the subnets that are kept free for unreachable hosts until they return. */
     public static ListFile<ReservedSubnets.Reserved> reserved(StateDirectory state) {
         return new ListFile<>(state, StateFile.RESERVED, ReservedSubnets.Reserved::parse);
     }
 
-    /** Reads the four files of the register of hosts. */
+    /** Reads the four files about other hosts: {@code nodes}, {@code former}, {@code reserved} and {@code dead}. */
     public static RegisterFiles hosts(StateDirectory state) {
         return new RegisterFiles(
                 nodes(state).stored(),
@@ -70,7 +72,7 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.REMOVED, Removal::parse);
     }
 
-    /** Reads the file {@code former}: the hosts that the mesh does not wait for. */
+    /** Reads the file {@code former}: the hosts that are ephemeral, have left the mesh, or were dropped from it. */
     public static ListFile<FormerHost> former(StateDirectory state) {
         return new ListFile<>(state, StateFile.FORMER, FormerHost::parse);
     }
@@ -80,12 +82,18 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);
     }
 
-    /** Reads the file {@code access}: the flags with which a boot can write the access rules. */
+    /**
+     * Reads the file {@code access}: the command-line flags from which the firewall rules for this host's subnets can
+     * be restored at boot, even if the configuration has a mistake.
+     */
     public static ListFile<String> access(StateDirectory state) {
         return new ListFile<>(state, StateFile.ACCESS, line -> line);
     }
 
-    /** Reads the file {@code workloads}: what a boot needs to connect the workloads to the outside. */
+    /**
+     * Reads the file {@code workloads}: the settings from which the gateway and NAT for local containers and VMs are
+     * set up at boot, before the agent runs.
+     */
     public static ListFile<String> workloads(StateDirectory state) {
         return new ListFile<>(state, StateFile.WORKLOADS, line -> line);
     }

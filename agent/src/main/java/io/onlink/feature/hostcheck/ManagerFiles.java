@@ -30,7 +30,7 @@ public final class ManagerFiles {
 
     /**
      * This pattern matches the start of a setting that can name links. Every line of an ifupdown or ifcfg file matches,
-     * because {@link #lines} starts a line outside any section with a dot.
+     * because {@link #lines} puts a dot before each setting that is outside any INI section.
      */
     private static final Pattern NAMES =
             Pattern.compile("((Match|NetDev)\\.Name|(connection|match)\\.interface-name)=(?!!)|\\.");
@@ -64,15 +64,18 @@ public final class ManagerFiles {
     }
 
     /**
-     * Returns whether a file of Onlink hides the link from systemd-networkd. The answer also stands for NetworkManager,
-     * because Onlink usually writes the files for both managers together.
+     * Returns whether systemd-networkd applies one of Onlink's own files to the link, and so leaves the link alone. The
+     * answer is also used for NetworkManager, because Onlink usually writes the files for both managers together.
      */
     public static boolean isHidden(String link) {
         Optional<Path> file = firstMatch(link, ROOT);
         return file.isPresent() && file.get().getFileName().toString().matches("[01]0-onlink[-.].*");
     }
 
-    /** Returns the network managers' files that name this link. A file that matches all links does not count. */
+    /**
+     * Returns the configuration files of systemd-networkd, NetworkManager and ifupdown that name this link. A file that
+     * matches all links does not count.
+     */
     public static List<Path> naming(String link) {
         return naming(link, ROOT);
     }
@@ -90,7 +93,8 @@ public final class ManagerFiles {
     }
 
     private static boolean names(List<String> lines, String link) {
-        // A profile that NetworkManager has generated only describes the link of another program.
+        // A file does not count if it marks the link as unmanaged, or if NetworkManager has generated it merely to
+        // describe a link that another program has created.
         if (unmanages(lines) || lines.contains(".nmmeta.nm-generated=true")) {
             return false;
         }
@@ -104,14 +108,16 @@ public final class ManagerFiles {
         return lines.stream().anyMatch(line -> line.matches("Link\\.Unmanaged=(yes|true|on|1)"));
     }
 
-    /** Returns the matching files of this directory under /etc, /run and the other prefixes, sorted by name. */
+    /**
+     * Returns the files that match {@code glob} in {@code directory} under /etc, /run, /usr/lib etc., sorted by name.
+     */
     private static Collection<Path> find(Path root, String directory, String glob) {
         SortedMap<String, Path> files = new TreeMap<>();
         for (String prefix : PREFIXES) {
             try (DirectoryStream<Path> all = Files.newDirectoryStream(root.resolve(prefix + "/" + directory), glob)) {
                 all.forEach(file -> files.putIfAbsent(file.getFileName().toString(), file));
             } catch (IOException | DirectoryIteratorException e) {
-                // Most hosts have only some of the directories.
+                // A missing directory is normal, because most hosts have only some of the network managers.
             }
         }
         return files.values();
@@ -121,8 +127,8 @@ public final class ManagerFiles {
     private static Optional<Path> firstMatch(String link, Path root) {
         for (Path file : find(root, "systemd/network", "*.network")) {
             List<String> lines = lines(file);
-            // Only the condition Name is evaluated. Most other conditions select other kinds of link, such as wireless
-            // links.
+            // Of the [Match] section, only Name= is evaluated. Most other conditions select other kinds of link, such
+            // as wireless links.
             boolean onlyNames = lines.stream().allMatch(line -> !line.startsWith("Match.") || isName(line));
             if (!lines.isEmpty() && matches(lines, link) && (onlyNames || unmanages(lines))) {
                 return Optional.of(file);

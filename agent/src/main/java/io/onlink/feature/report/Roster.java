@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The roster lists the hosts of the mesh for {@code onlink members}, {@code /targets} and the status. The peers come
- * from the last pass, and the hosts without routes from the {@link HostRegister}. Any thread may read the roster.
+ * The roster lists the hosts of the mesh for {@code onlink members}, the HTTP page {@code /targets} and the status. The
+ * peers come from the last route reconciliation, and the lost hosts from the {@link HostRegister}. Any thread may read
+ * the roster.
  */
 public final class Roster implements Subsystem {
     /** A new host asks at most this many members with a public address whether it is behind NAT. */
@@ -42,14 +43,17 @@ public final class Roster implements Subsystem {
     private final boolean namesGone;
     private volatile Known known;
 
-    /** This is the state after a pass. The lists are the loop's own, so that a pass copies nothing for the roster. */
+    /**
+     * This record has the mesh's state after a route reconciliation. It shares the route loop's lists, to avoid copying
+     * them each time.
+     */
     private record Known(PassReport.News news, Status status, List<DeadHost> dead) {}
 
     /**
-     * Creates a roster that has only this host until the first pass.
+     * Creates a roster that lists only this host until the first route reconciliation.
      *
-     * @param hasAuthority whether the mesh has grants
-     * @param namesGone whether pages name the hosts that are gone. In Kubernetes, the Nodes say which hosts exist
+     * @param hasAuthority whether the mesh has an authority, a key that signs each host's permission to join
+     * @param namesGone whether reports list lost hosts by name; false in Kubernetes, whose Nodes say which hosts exist
      */
     public Roster(Advertisement self, HostRegister register, boolean hasAuthority, boolean namesGone) {
         this.self = MemberStatus.of(self, MemberStatus.Kind.SELF);
@@ -97,16 +101,20 @@ public final class Roster implements Subsystem {
         }
     }
 
-    /** Returns the sorted names of the hosts that have no routes and are expected back. */
+    /** Returns the sorted names of the hosts that are lost but have not left the mesh; none in Kubernetes. */
     public List<NodeName> gone() {
         return namesGone ? register.gone().stream().map(KnownNode::name).toList() : List.of();
     }
 
-    /** Returns all hosts sorted by name, including this host and hosts that died lately. Names can occur twice. */
+    /**
+     * Returns all hosts sorted by name, including this host and hosts that have stopped answering within the last hour.
+     * Hosts with different addresses can have the same name.
+     */
     public List<MemberStatus> members() {
         Known now = known;
         Map<List<?>, MemberStatus> hosts = new HashMap<>();
-        // Hosts behind different NATs may share a private address, so the key has their placeholder node IPs.
+        // Hosts behind different NATs may have the same private address. So the map key uses the node IP, which for a
+        // host behind a shared NAT is a synthetic address derived from its public key.
         BiConsumer<Advertisement, MemberStatus.Kind> add =
                 (node, kind) -> hosts.putIfAbsent(List.of(node.name(), node.nodeIp()), MemberStatus.of(node, kind));
         hosts.put(List.of(self.name(), claim.nodeIp()), self);
@@ -117,7 +125,7 @@ public final class Roster implements Subsystem {
                 add.accept(node, MemberStatus.Kind.SILENT);
             }
         }
-        // Gossip may hold several claims of a refused host, and the latest claim counts.
+        // Gossip may hold several advertisements of a host that this agent has rejected; the newest one is shown.
         now.news.alive().stream()
                 .filter(node -> !hosts.containsKey(List.of(node.name(), node.nodeIp())))
                 .sorted(Comparator.comparingLong(Advertisement::generation).reversed())
@@ -175,12 +183,15 @@ public final class Roster implements Subsystem {
         return known.status.viewComplete();
     }
 
-    /** Returns the boot ids of the agents whose leaves gossip still remembers. */
+    /** Returns the boot ids (one for each run of an agent) of the hosts that gossip remembers as having left. */
     public Set<Long> left() {
         return known.news.left();
     }
 
-    /** Reports leaves that other members have seen. With grants, the mesh still expects these hosts back. */
+    /**
+     * Records that, according to other members, the agents with these boot ids have left the mesh. If the mesh has a
+     * signing authority, such a report is not trusted, and the hosts still count as members.
+     */
     public void haveLeft(Set<Long> boots) {
         register.saidToHaveLeft(boots, !hasAuthority);
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /** This subsystem connects key rotation and the removal of hosts to the agent. It has a thread of its own. */
 public final class Rotations implements Subsystem, RotationIo, Recipient.Listener {
-    /** The wall clock only dates the lists that commands print. */
+    /** The wall clock is used only for the times that commands such as {@code onlink key list} display. */
     private static final InstantSource CLOCK = InstantSource.system();
 
     private final Worker thread = new Worker("onlink-orders");
@@ -48,14 +48,15 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     private volatile @Nullable Messenger gossip;
     private volatile boolean complete;
 
-    // Only the thread onlink-orders uses parts and coordinator. It creates both, so that they do not delay the start.
+    // Only this subsystem's worker thread uses the next two fields. It fills them on first use, so that they do not
+    // delay the agent's startup.
     private Coordinator.@Nullable Parts parts;
     private @Nullable Coordinator coordinator;
 
     /**
-     * Key rotations and removals reach the agent's loop through these parts.
+     * Key rotations and host removals act on the agent's route loop through these callbacks and objects.
      *
-     * @param passSoon asks the loop for a reconcile pass
+     * @param passSoon asks the route loop to reconcile the routes soon
      * @param leave makes this host leave the mesh
      */
     public record Loop(Runnable passSoon, Runnable leave, HostRegister register, Exclusions exclusions) {}
@@ -116,12 +117,18 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         }
     }
 
-    /** Returns whether this host has learned all members, which the commands need. Any thread may ask. */
+    /**
+     * Returns whether this host has learned all members of the mesh, which the commands for key rotation and host
+     * removal require. Any thread may call it.
+     */
     public boolean isComplete() {
         return complete;
     }
 
-    /** Returns whether the commands need the authority's signature. Any thread may ask. */
+    /**
+     * Returns whether the mesh has an authority, a key that must sign each key rotation and host removal. Any thread
+     * may call it.
+     */
     public boolean hasAuthority() {
         return self.authority().isPresent();
     }

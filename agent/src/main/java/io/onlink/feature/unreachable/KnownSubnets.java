@@ -24,38 +24,47 @@ import org.jspecify.annotations.Nullable;
  * left. It is not thread-safe.
  */
 public final class KnownSubnets {
-    /** At most this many subnets without routes are remembered. Beyond that, the oldest losses are forgotten. */
+    /** At most this many subnets of lost peers are remembered. Beyond that, the subnets lost first are forgotten. */
     private static final int MAX_LOST = PeerView.MAX_MEMBERS;
 
     private final Set<Prefix> lost;
 
-    /** This limit can exceed {@link #MAX_LOST}, because all stored subnets count as lost after a restart. */
+    /**
+     * This is the actual limit on remembered subnets of lost peers. It can exceed {@link #MAX_LOST}, because after a
+     * restart all subnets from the state file count as lost.
+     */
     private final int maxLost;
 
-    /** The map has each subnet's last known owner. A LAN has none, as its gateway may only have lost the link. */
+    /**
+     * The map has the peer that last owned each subnet. A LAN that a peer routes to has no entry, because a peer that
+     * stops advertising its LAN may only have lost its link to that LAN.
+     */
     private final Map<Prefix, NodeName> owners = new HashMap<>();
 
-    /** These node IPs were inside a LAN. They must stay reachable, or an absent peer there could not return. */
+    /**
+     * These node IPs of peers lie inside a LAN that was routed through the mesh. No "unreachable" route may cover them,
+     * or a lost peer in that LAN could not rejoin.
+     */
     private final NavigableSet<Ip> nodesInLans = new TreeSet<>();
 
     private Set<Prefix> routed = new LinkedHashSet<>();
 
-    /** The set {@link #routed} was made from this view. Most passes have the same view, and skip that work. */
+    /** The set {@link #routed} was computed from this list of peers. It is computed again only if the list changes. */
     private @Nullable PeerView last;
 
-    /** Starts with the subnets that the agent knew before its restart, beginning with the oldest. */
+    /** Starts with the peers' subnets that the agent knew before its restart, ordered from oldest to newest. */
     public KnownSubnets(Collection<Prefix> earlier) {
         lost = new LinkedHashSet<>(earlier);
         maxLost = Math.max(MAX_LOST, lost.size());
     }
 
     /**
-     * Updates the known subnets from the present peers. A subnet is forgotten if its peer claims other subnets now, or
-     * if an unreachable route to that subnet would hide something that is in use.
+     * Updates the known subnets from the present peers. A subnet is forgotten if its peer advertises other subnets now,
+     * or if an unreachable route to that subnet would hide something that is in use.
      *
      * @param networks this host's own subnets and connected networks
      * @param underlay addresses that must stay reachable without the mesh
-     * @return the subnets that have lost their routes, the oldest first, and then the subnets with routes
+     * @return the subnets that this host no longer routes to, the oldest first, and then those that it routes to
      */
     public List<Prefix> update(PeerView view, Set<Prefix> networks, NavigableSet<Ip> underlay) {
         follow(view);
@@ -99,7 +108,7 @@ public final class KnownSubnets {
         owners.keySet().removeIf(subnet -> !routed.contains(subnet) && !lost.contains(subnet));
     }
 
-    /** Sets the owner of a subnet that was stored before the agent's restart. */
+    /** Records which peer owned a subnet that was read from the state file after the agent's restart. */
     void wasOf(Prefix subnet, NodeName owner) {
         owners.put(subnet, owner);
     }
@@ -109,7 +118,7 @@ public final class KnownSubnets {
         return lost.stream();
     }
 
-    /** Forgets the lost subnets that pass the test. The test gets the last owner too, or null if that is unknown. */
+    /** Forgets the subnets of lost peers that match {@code which}. It gets each subnet and its last owner, if known. */
     void forgetLost(BiPredicate<Prefix, @Nullable NodeName> which) {
         lost.removeIf(subnet -> which.test(subnet, owners.get(subnet)));
     }

@@ -43,17 +43,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This class chooses the prefixes that get unreachable routes, so that their packets cannot follow the default route.
+ * This class chooses the prefixes that get a kernel route of type "unreachable", so that packets to them cannot follow
+ * the default route.
  *
  * <ul>
- *   <li>With {@code overlay-unreachable}, the overlay gets such a route.
- *   <li>Each LAN that has had a gateway gets such a route.
- *   <li>So do the subnets of the peers that the mesh expects back, unless the overlay's route covers them. The route is
- *       there before it is needed, because the tunnel may go down while no agent runs.
+ *   <li>With the setting {@code overlay-unreachable}, the mesh's whole address range (the overlay) gets such a route.
+ *   <li>Each LAN that this host has routed through a peer gets such a route.
+ *   <li>So do the subnets of peers that are present, or lost but expected back, unless the overlay's route covers them.
+ *       The route is added in advance, because the tunnel may go down while no agent runs.
  *   <li>With {@code encrypt: require}, so do the subnets of all present and former peers.
  * </ul>
  *
- * <p>Only the loop's thread uses this class, but any thread may call {@link #describe}.
+ * <p>Only the thread of the agent's main loop uses this class, but any thread may call {@link #describe}.
  */
 public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private static final String ADVICE =
@@ -72,16 +73,19 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private final HostRegister register;
     private final LostLans lostLans = new LostLans();
 
-    /** The map has the prefixes of the overlay that get no unreachable route, each with the reason. */
+    /** This map has the overlay prefixes that get no route of type "unreachable", each with the reason as text. */
     private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
 
-    /** Prefixes that have had a node IP get no unreachable route until a restart, so absent peers can return. */
+    /**
+     * These overlay prefixes have contained a host's underlay address (node IP). They get no route of type
+     * "unreachable" until the agent restarts, because it would keep a lost peer at that address from reconnecting.
+     */
     private final Set<Prefix> withNodes = new HashSet<>();
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
 
-    /** The known subnets are null until the kernel's routes are read for the first time. */
+    /** This field remembers the subnets of present and former peers. It is null until {@link #desired} first runs. */
     private @Nullable KnownSubnets known;
 
     public UnreachablePrefixes(
@@ -102,8 +106,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Adds the unreachable routes for the stored subnets of peers, before any check can end the agent's start. Routes
-     * that the kernel refuses are ignored here, because {@link #install} reports them later.
+     * Adds routes of type "unreachable" for the peer subnets in the state directory, before a failed startup check can
+     * stop the agent. Routes that the kernel refuses are ignored here, because {@link #install} reports them later.
      */
     public static void restore(Config config, Kernel kernel) throws KernelException {
         ListFile<Prefix> stored = ListFile.subnets(StateDirectory.of(config.stateDir()));
@@ -127,17 +131,20 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         return required && !config.isSet(Setting.OVERLAY_UNREACHABLE);
     }
 
-    /** Sets the source of the addresses of seeds that are given by name. */
+    /** Sets the supplier of the resolved addresses of the seeds (bootstrap peers) that are configured by DNS name. */
     public void resolvedSeeds(Supplier<Set<Ipv4>> seeds) {
         resolvedSeeds = seeds;
     }
 
-    /** Sets this host's subnets, once they are chosen. */
     public void ownSubnets(List<Prefix> subnets) {
         ownSubnets = subnets;
     }
 
-    /** Frees the stored subnets without a known owner after {@code onlink forget}, which covers all gone hosts. */
+    /**
+     * Forgets the stored overlay subnets whose owner is unknown, if one of these hosts was removed by
+     * {@code onlink forget}, because that command covers all lost hosts. With {@code encrypt: require}, nothing is
+     * forgotten.
+     */
     @Override
     public void departed(Map<NodeName, Departure> hosts) {
         boolean forgotten = hosts.values().stream().anyMatch(how -> how.cause() == Departure.Cause.FORGOTTEN);
@@ -187,13 +194,16 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         return lostLans.sinks();
     }
 
-    /** Returns the prefixes of the overlay that get an unreachable route. */
+    /**
+     * Returns the overlay prefixes that get a route of type "unreachable". A prefix gets none if it contains an address
+     * that must stay reachable without the mesh; {@code underlay} maps such addresses to their roles.
+     */
     private Set<Prefix> overlay(NavigableMap<Ip, String> underlay) {
         if (!config.overlayUnreachable()) {
             return Set.of();
         }
-        // Resolved seeds and name servers exempt only the overlay, not subnets. A name server can be behind a peer, and
-        // a DNS answer must not end the protection of that peer's subnet.
+        // The address of a name server or of a resolved seed keeps the unreachable route off an overlay prefix, but not
+        // off a peer's subnet. A name server can be in that subnet, and a DNS answer must not unblock the subnet.
         resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
         nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
         return config.overlay().stream()
@@ -202,8 +212,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Returns this host's subnets that neither a link nor the overlay's route covers. If the default route led to these
-     * subnets, the packet guard would accept their addresses from the uplink.
+     * Returns this host's subnets that are neither in a connected network nor in a prefix of {@code overlay}. If the
+     * default route led to them, the agent's packet filter would accept their addresses as sources on the uplink.
      */
     private List<Prefix> withoutRoute(Dump dump, Set<Prefix> overlay) {
         Set<Prefix> covered = new HashSet<>(overlay);
@@ -228,8 +238,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Returns the subnets from before the restart. Kernel routes count too, as the state directory may be lost or
-     * read-only.
+     * Returns the peer subnets that the agent knew before its restart. They are also read from the kernel's routes,
+     * because the state directory may be lost or read-only.
      */
     private List<Prefix> earlierSubnets(Dump dump, List<Advertisement> cached) {
         List<Prefix> subnets = new ArrayList<>(file.last());
@@ -249,7 +259,10 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                 .anyMatch(prefix -> prefix.contains(subnet));
     }
 
-    /** Returns whether a prefix is the overlay, or was before. An earlier overlay contains this host's subnet. */
+    /**
+     * Returns whether {@code dst} is a configured overlay prefix or a former one. Any prefix that contains a subnet of
+     * this host and is larger than that subnet counts as a former one.
+     */
     private boolean isOverlay(Prefix dst) {
         return config.overlay().contains(dst)
                 || links.subnets().stream().anyMatch(own -> dst.contains(own) && !dst.equals(own));
@@ -276,7 +289,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Writes the unreachable routes at the agent's start, before the first reconcile pass.
+     * Writes the routes of type "unreachable" to the kernel at the agent's start, before its main loop runs.
      *
      * @throws KernelException if the kernel cannot be read, or refuses a route
      */
@@ -290,7 +303,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         }
     }
 
-    /** Clears the stored subnets when this host leaves, so that the next start adds no routes for them. */
+    /** Clears the stored peer subnets when this host leaves the mesh, so that a restart adds no routes for them. */
     @Override
     public void leave(boolean clean) {
         file.keep(List.of());

@@ -17,16 +17,17 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Creates the bridge at boot, so that containers and virtual machines can attach to it. {@link EarlyWorkloads} or the
- * agent adds its address later.
+ * This class creates the configured Linux bridge at boot, so that containers and virtual machines can attach to it.
+ * {@link EarlyWorkloads} or the agent adds the bridge's IP address later.
  */
 public final class EarlyBridge {
     private EarlyBridge() {}
 
     /**
-     * Creates the bridge of these settings, unless it exists or belongs to another program. Returns a sentence for the user.
+     * Creates the bridge that {@code config} names, unless it exists or belongs to another program. Returns a sentence
+     * that tells the user what was done.
      *
-     * @throws ExitException if the kernel refuses it
+     * @throws ExitException if the kernel refuses to create the bridge
      */
     public static String create(Config config) throws ExitException {
         return create(config, ManagerFiles.isHidden(Setting.BRIDGE.recommended().orElseThrow()));
@@ -41,8 +42,8 @@ public final class EarlyBridge {
             if (linux.index(bridge).isPresent()) {
                 return bridge + " exists";
             }
-            // The bridge of a network manager is left to that manager, which might not configure a link that it has not
-            // created.
+            // If a network manager such as systemd-networkd created the bridge earlier, Onlink does not create it,
+            // because the manager might not configure a link that it has not created.
             boolean isOurs =
                     usualIsHidden && bridge.equals(Setting.BRIDGE.recommended().orElseThrow());
             if (!isOurs && OriginalState.hasFound(config.stateDir(), bridge)) {
@@ -61,8 +62,8 @@ public final class EarlyBridge {
     }
 
     /**
-     * Makes the bridge ignore IPv6 router advertisements, so that no guest can become the host's router. Returns false
-     * if that fails; the bridge must then stay down until the agent runs.
+     * Makes the bridge ignore IPv6 router advertisements, so that no container or VM can become the host's router.
+     * Returns false if that fails; the bridge must then stay down until the agent runs.
      */
     private static boolean refusesRouters(String bridge) {
         String sysctl = ProcFiles.acceptRa(bridge);

@@ -56,7 +56,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the node IP and creates the tunnel before the agent joins the mesh. Each problem has its own error. */
+/**
+ * This class finds this host's underlay address (the node IP) and creates the IPIP tunnel before the agent joins the
+ * mesh. Each kind of failure has its own error message.
+ */
 public final class HostSetup {
     private static final Logger LOG = LoggerFactory.getLogger(HostSetup.class);
 
@@ -74,24 +77,33 @@ public final class HostSetup {
     private final OriginalState before;
 
     /**
-     * The node IP was detected from the route to this host. The field is null if the settings give the node IP. The
-     * address is kept because resolving a seed may take long.
+     * The agent took its underlay address (node IP) from the source address of the route to this remote address. It is
+     * kept because a new DNS lookup may take long, and is null if the node IP is configured.
      */
     private @Nullable Ipv4 detectedBy;
 
-    /** This field holds the existing tunnel if its local address is not the node IP. */
+    /** This field holds the existing tunnel link if its local endpoint is not this host's current underlay address. */
     private Optional<Link> stale = Optional.empty();
 
-    /** This field holds another ipip link that has the node IP, such as the tunnel of earlier settings. */
+    /**
+     * This field holds an ipip link, other than the agent's tunnel, whose local endpoint is this host's underlay
+     * address. Such a link may be left over from an earlier configuration.
+     */
     private Optional<Link> duplicate = Optional.empty();
 
-    /** This flag is true if the kernel refuses the tunnel while another ipip link has the node IP. */
+    /**
+     * This flag is true if the agent must still create its tunnel with this host's underlay address as the local
+     * endpoint, which the kernel refuses while another ipip link has that endpoint.
+     */
     private boolean excluded;
 
-    /** These links had the node IP before it moved to its present link. */
+    /** These network interfaces had this host's underlay address before the interface that has it now. */
     private List<String> cards = List.of();
 
-    /** Behind shared NAT, this list names all links that have had the node IP, with the latest link first. */
+    /**
+     * If this host shares a NAT address with other hosts, this list names the network interfaces that have had its
+     * underlay address, the most recent first.
+     */
     private List<String> latestCards = List.of();
 
     private boolean besideRoute;
@@ -103,7 +115,7 @@ public final class HostSetup {
         this.before = before;
     }
 
-    /** Returns the node IP of the settings, or else detects the node IP from the route to a seed. */
+    /** Returns this host's underlay address: the configured one, or else one detected from the route to a seed. */
     public Ipv4 nodeIp(List<Seed> seeds) throws ExitException, KernelException {
         if (config.nodeIp().isPresent()) {
             return config.nodeIp().get();
@@ -125,19 +137,22 @@ public final class HostSetup {
     }
 
     /**
-     * Returns whether the route to the seed has another source address than the detected node IP, as with a VPN. Such a
-     * VPN would drop packets from the node IP.
+     * Returns whether this host's detected underlay address differs from the source address of its route to a seed
+     * host, as when a VPN has the default route. Such a VPN would drop packets from the underlay address.
      */
     public boolean isBesideRoute() {
         return besideRoute;
     }
 
-    /** Returns the host whose route revealed the node IP, or nothing if the settings give the node IP. */
+    /**
+     * Returns the remote address whose route was used to detect this host's underlay address (node IP), or nothing if
+     * the node IP is configured.
+     */
     public Optional<Ipv4> detectedBy() {
         return Optional.ofNullable(detectedBy);
     }
 
-    /** Checks the settings against this host's links and addresses, and returns the settings of tunnel and bridge. */
+    /** Checks the configuration against this host's links and addresses, and returns the tunnel and bridge settings. */
     public TunnelSettings links(Ipv4 nodeIp, List<Prefix> subnets) throws ExitException, KernelException {
         TunnelSettings links = new TunnelSettings(
                 config.tunnel(),
@@ -165,10 +180,10 @@ public final class HostSetup {
     }
 
     /**
-     * Returns the carriers that the settings select. A carrier is a way to send packets to peers, such as plain IPIP or
-     * WireGuard.
+     * Returns the carriers that the configuration selects. A carrier is a way to send packets to peers, such as plain
+     * IPIP or WireGuard.
      *
-     * @param guarded whether the packet guard is off, or can also check carriers other than plain IPIP
+     * @param guarded true if the agent's packet filter is off, or can also check carriers other than plain IPIP
      * @throws ExitException if this host cannot provide the selected carriers
      */
     public Carriers carriers(TunnelSettings links, boolean guarded, WireGuardKeyPair keys, Neighbours neighbours)
@@ -201,21 +216,24 @@ public final class HostSetup {
             throw ExitException.config(
                     "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
-        // The packet guard could not check the extra links that an earlier agent has left, so they are deleted.
+        // The tc packet filter checks only plain IPIP, so other tunnel links that an earlier run has left are deleted.
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
             throw ExitException.of(failure.errno(), failure.toString());
         }
         return carriers;
     }
 
-    /** Returns whether this host would have the fallback to UDP if the kernel module fou were loaded. */
+    /**
+     * Returns whether only the missing kernel module fou keeps this host from tunnelling over UDP as a fallback.
+     * {@code guarded} is true if the agent's packet filter is off or can check UDP tunnels.
+     */
     public boolean waitsForUdp(boolean guarded) {
         return guarded && Selection.usesModule(config, "fou") && !linux.hasUdpPorts();
     }
 
     /**
-     * Rejects a name that is an alternative name (altname) of a link. The kernel would otherwise apply changes to that
-     * link, which may be the underlay.
+     * Rejects a configured link name that is an alternative name (altname) of an existing link. The kernel would
+     * otherwise apply the agent's changes to that link, which may be the underlay interface.
      */
     static void checkName(String setting, String name, Links links) throws ExitException, KernelException {
         Optional<String> real = name.isEmpty() ? Optional.empty() : links.realName(name);
@@ -244,11 +262,10 @@ public final class HostSetup {
     }
 
     /**
-     * Deletes a tunnel whose local address is not the node IP, unless other programs use the tunnel. The agent then
-     * creates the tunnel again.
+     * Deletes a tunnel link whose local endpoint is not {@code nodeIp}, so that the agent can create it again.
      *
-     * <p>The kernel can also change the address in place, except for tunl0. If other programs use the link, the error
-     * message shows the operator how.
+     * <p>If other programs use the link, this method throws instead. The error message then shows the operator how to
+     * change the endpoint in place, which the kernel allows except for tunl0.
      */
     static void deleteStale(Kernel kernel, Ipv4 nodeIp, StaleTunnel link) throws ExitException, KernelException {
         Link stale = link.link();
@@ -262,8 +279,9 @@ public final class HostSetup {
     }
 
     /**
-     * Deletes another ipip link that has the node IP, unless other programs use that link. If the link stays, the agent
-     * continues as long as the kernel allows both links, because packets to the peers still leave through the tunnel.
+     * Deletes a second ipip link that has the same local endpoint as the agent's tunnel, unless other programs use it.
+     * If the link stays, the agent continues, because packets to peers still leave through its own tunnel. It fails
+     * only if {@code excluded} is true, which means that the kernel does not allow both links.
      */
     static void deleteDuplicate(Kernel kernel, TunnelSettings links, StaleTunnel link, boolean excluded)
             throws ExitException, KernelException {
@@ -289,11 +307,11 @@ public final class HostSetup {
         }
     }
 
-    /** Creates the directory of the control socket. */
+    /** Creates the directory for the Unix socket through which the command line controls the agent. */
     public static void prepareRunDir(Path directory) throws ExitException {
         try {
             if (Files.isSymbolicLink(directory) && Files.notExists(directory)) {
-                // systemd leaves this link behind when the service stops.
+                // systemd leaves this dangling symbolic link behind when the agent's service stops.
                 Files.delete(directory);
             }
             AtomicFiles.makeDirectory(directory);
@@ -314,7 +332,7 @@ public final class HostSetup {
     }
 
     /**
-     * Creates the tunnel. The agent must not join without a tunnel, because it could not receive packets from peers.
+     * Creates the tunnel link. Without it, the agent must not join the mesh, as it could not receive peers' packets.
      */
     public void setUp(Reconciler reconciler, TunnelSettings links) throws ExitException, KernelException {
         if (duplicate.isPresent()) {
@@ -327,7 +345,8 @@ public final class HostSetup {
         for (Change change : result.applied()) {
             LOG.info("{} (startup)", change);
         }
-        // A node with an IPv4 subnet continues without the link for IPv6, and reports the failure.
+        // If the additional tunnel link for IPv6 cannot be created, a host without an IPv4 subnet cannot start. A host
+        // with an IPv4 subnet continues and reports the failure.
         boolean isolated = links.subnet(Family.IPV4).isEmpty()
                 && result.failures().stream().anyMatch(failure -> failure.change() instanceof Change.WriteDevice);
         if (result.tunnelUp() && !isolated) {
@@ -349,7 +368,7 @@ public final class HostSetup {
             checkRights();
             return;
         }
-        // Later failures are mostly consequences of the first.
+        // Only the first failure is reported, because later failures are mostly its consequences.
         Failure first = result.failures().stream()
                 .filter(failure -> !(failure.change() instanceof Change.EnableForwarding))
                 .findFirst()
@@ -369,8 +388,8 @@ public final class HostSetup {
     }
 
     /**
-     * Tests the permission to write routes, by deleting a route that does not exist. If all links were already set up,
-     * no earlier step has needed that permission.
+     * Tests the permission to write routes, by deleting a route that does not exist. If the agent found its links
+     * already set up, it has not needed that permission before this test.
      */
     private void checkRights() throws ExitException, KernelException {
         Change nothing =
@@ -381,7 +400,10 @@ public final class HostSetup {
         }
     }
 
-    /** Stores which link has the node IP, so that the agent can return to that link after a restart. */
+    /**
+     * Stores the name of the network interface that has this host's underlay address, so that the agent can prefer that
+     * interface after a restart.
+     */
     public void rememberCard(FactsFile facts, Dump dump, TunnelSettings links) {
         String present = LinkPlan.underlay(dump, links).map(Link::name).orElse("");
         cards = facts.get(FactsFile.Fact.CARD).stream()
@@ -395,12 +417,12 @@ public final class HostSetup {
     }
 
     /**
-     * Returns the node IP that would be detected now, if it differs from the current node IP. The result is empty if
-     * the settings give the node IP.
+     * Detects this host's underlay address (node IP) again, and returns it if the agent should switch to it. The result
+     * is empty if the node IP is configured or unchanged.
      *
-     * <p>Until another host has answered ({@code heard}), the current address may be wrong although it exists, because
-     * the right address may have been missing at the start. Afterwards, a node IP that still exists is replaced only by
-     * the address of a link that had the node IP earlier.
+     * <p>{@code heard} says whether another host has answered this agent. Until then, any newly detected address is
+     * returned, because the right address may have been missing at startup. Afterwards, a node IP that is still on an
+     * interface is replaced only by the address of an interface that had the node IP earlier.
      */
     public Optional<Ipv4> otherNodeIp(Dump dump, TunnelSettings links, boolean heard) throws KernelException {
         Ipv4 target = detectedBy;
@@ -422,14 +444,17 @@ public final class HostSetup {
         return moves ? Optional.of(now) : Optional.empty();
     }
 
-    /** Returns the source address of the route to a host, and prefers a fixed address to a floating address. */
+    /**
+     * Returns the source address of the route to {@code host}. If that address can move between hosts, as with
+     * keepalived, a fixed address of the same interface is preferred.
+     */
     public static Optional<Ipv4> sourceFor(Ipv4 host, Dump dump, LinuxKernel linux) throws KernelException {
         return linux.sourceFor(host).filter(Ipv4::isUnicast).map(source -> LinkPlan.fixedAddress(dump, source));
     }
 
     /**
-     * Returns the source address of the route to the first seed that resolves. Without such a seed, the routes to the
-     * peers that the agent knew before its restart decide.
+     * Returns the source address of the route to the first seed (bootstrap peer) whose name resolves. If there is none,
+     * the routes to the peers that the agent knew before its restart are used.
      */
     private Ipv4 detectNodeIp(List<Seed> seeds) throws ExitException, KernelException {
         Optional<SeedLookup.Found> found = new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(seeds);
@@ -453,8 +478,8 @@ public final class HostSetup {
     }
 
     /**
-     * Detects the node IP from the routes to stored peers, which needs no DNS. After a power failure of a whole site,
-     * name servers behind the mesh are unreachable until some host starts.
+     * Detects this host's underlay address from the routes to the peers stored before the restart. This needs no DNS:
+     * after a power failure of a whole site, name servers reached through the mesh are unreachable until a host starts.
      */
     private Ipv4 nodeIpByPreviousPeers() throws ExitException, KernelException {
         Map<Ipv4, Ipv4> sources = new LinkedHashMap<>();
@@ -463,7 +488,7 @@ public final class HostSetup {
             sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
         }
         if (sources.isEmpty()) {
-            // After this host has left the mesh, only the addresses of the members are still stored.
+            // After this host has left the mesh, the peer cache is empty, but the rejoin file still lists members.
             for (Contact member : RejoinFile.read(config.stateDir())) {
                 sourceFor(member.ip(), dump, linux).ifPresent(source -> sources.put(member.ip(), source));
             }
@@ -484,7 +509,10 @@ public final class HostSetup {
         return route.getValue();
     }
 
-    /** Detects the node IP from the route to the target, for the first node of a mesh, which has no seed. */
+    /**
+     * Returns the source address of the route to {@code target} as the underlay address of the first host of a mesh,
+     * which has no other host configured as a seed.
+     */
     private Ipv4 firstNodeIp(Ipv4 target, Dump dump) throws ExitException, KernelException {
         Ipv4 source = sourceFor(target, dump, linux)
                 .orElseThrow(() -> ExitException.config(
@@ -500,11 +528,11 @@ public final class HostSetup {
     }
 
     /**
-     * Returns the most frequent source address, with the first host that is reached from it. The majority decides
-     * because a single peer may have an address in a local network of this host, such as docker0. A host that is its
-     * own source address is this host, and does not count.
+     * Returns an entry of {@code sources} with the most frequent source address. The majority decides, because a single
+     * peer's address may fall into a local network of this host, such as that of docker0. An entry whose key equals its
+     * value describes this host itself, and is ignored.
      *
-     * @param sources the source address of the route to each host
+     * @param sources a map from each peer's address to the source address of this host's route to that peer
      */
     static Optional<Map.Entry<Ipv4, Ipv4>> mostFrequent(Map<Ipv4, Ipv4> sources) {
         List<Map.Entry<Ipv4, Ipv4>> others = sources.entrySet().stream()

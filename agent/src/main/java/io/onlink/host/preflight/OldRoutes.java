@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Tells the user the next step while Onlink takes over a running IPIP mesh; see docs/takeover.md. The old routes are
- * other programs' routes through the tunnel into the overlay. The agent never changes them. Only one thread at a time
- * may use this class.
+ * This class tells the user the next step while Onlink takes over a running IPIP mesh; see docs/takeover.md. An "old
+ * route" is a route that another program has installed through the tunnel into the mesh's address range. The agent
+ * never changes such routes. Only one thread at a time may use this class.
  */
 public final class OldRoutes {
     private final Config config;
@@ -30,8 +30,8 @@ public final class OldRoutes {
     private final FactsFile facts;
 
     /**
-     * This flag says whether the next check reads all routes of the tunnel. That is costly, so the agent repeats it
-     * only during a takeover, and when its own routes have changed.
+     * This flag says whether the next call of {@link #check} reads all routes through the tunnel. That is costly, so it
+     * is repeated only while Onlink is taking over an existing IPIP mesh, or when the agent's own routes have changed.
      */
     private boolean watching = true;
 
@@ -43,7 +43,10 @@ public final class OldRoutes {
         this.facts = facts;
     }
 
-    /** Returns what the user has to know about the old routes, after the agent has updated its own routes. */
+    /**
+     * Returns a note or error for the user about the tunnel routes that other programs installed before Onlink.
+     * {@code pass} is the result of the agent's latest update of its own routes.
+     */
     public Optional<Problem> check(ReconcileResult pass) throws KernelException {
         watching |= !pass.hops().equals(hops);
         hops = pass.hops();
@@ -87,7 +90,7 @@ public final class OldRoutes {
                                     : ", so the packet guard drops packets from there"))
                     .advise("keep the old routes and 'guard: off' until those hosts run Onlink with these subnets");
         }
-        // The list may be incomplete, because the service may not read the files of NetworkManager and netplan.
+        // This list may be incomplete, because the agent may lack permission to read NetworkManager and netplan files.
         List<Path> files = ManagerFiles.naming(config.tunnel());
         return Code.OTHER_IPIP
                 .note("Onlink has its own route for each old route through " + config.tunnel())
@@ -113,8 +116,8 @@ public final class OldRoutes {
     }
 
     /**
-     * Returns the arguments of {@code ip route} that select an old route. The protocol number keeps the command away
-     * from the agent's route to the same subnet.
+     * Returns the {@code ip route} arguments that select this route of another program. They include the route's
+     * protocol number, so that the command does not match the agent's own route to the same subnet.
      */
     private String selector(RouteMessage route) {
         return " dev " + Problem.word(config.tunnel()) + " proto " + route.protocol();

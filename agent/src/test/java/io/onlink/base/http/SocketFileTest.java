@@ -166,8 +166,8 @@ class SocketFileTest {
     }
 
     /**
-     * The rate limit allows a burst of 100 processing steps, and then 50 steps a second. Each request takes at least
-     * three steps.
+     * The server for the socket that all users may open handles a burst of 100 operations (a connection, a read or a
+     * request), and then 50 a second. Each HTTP request in this test needs at least three operations.
      */
     @Test
     void socketForAllUsersIsThrottled() throws IOException {

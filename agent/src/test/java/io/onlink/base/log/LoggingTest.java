@@ -64,8 +64,8 @@ class LoggingTest {
     }
 
     /**
-     * Returns the output once it ends with the given text. The test must wait, because {@link Logging#end} waits only a
-     * second for the thread that writes the log.
+     * Waits until the captured standard error ends with {@code end}, and returns all of it. The wait is needed because
+     * {@link Logging#end} waits only a second for the thread that writes the log.
      */
     private String writtenUpTo(String end) {
         await().until(() -> written().endsWith(end));

@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** These tests read invitations that release 0.6.0 printed in a mesh with grants, shared rules and services. */
+/**
+ * These tests read invitations (the text with which a host joins a mesh) that release 0.6.0 printed. That mesh used
+ * signed subnet permissions (grants), mesh-wide access rules and named services.
+ */
 class Released060InvitationTest {
     @Test
     void newHostGetsTheRulesOfTheMesh() throws IOException {
@@ -33,7 +36,7 @@ class Released060InvitationTest {
         assertThat(renewal.verified().orElseThrow().subnets()).contains(Prefix.parse("192.168.7.0/24"));
     }
 
-    /** Reads a recorded invitation, and checks that the current version encodes the invitation as the same text. */
+    /** Reads an invitation file of release 0.6.0, and checks that the current code encodes it as the same text. */
     private static Invitation read(String name) throws IOException {
         Path file = Recorded060.WIRE.resolve(name);
         try (InputStream in = Files.newInputStream(file)) {

@@ -22,11 +22,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In these tests, a node asks the agents on other loopback addresses to confirm their advertisements. */
+/**
+ * In these tests, a node that has an advertisement (a host's name, address and subnets) asks the agent at the
+ * advertised address to confirm that the advertisement is its own.
+ */
 class ConfirmationsTest {
     private final int port = Node.freePort();
 
-    /** Each call of {@code runTimers} stands for one second that the host takes to answer. */
+    /**
+     * The host that is asked to confirm its advertisement answers after {@code seconds} simulated seconds.
+     * {@code expected} says whether that answer is still in time.
+     */
     @ParameterizedTest
     @CsvSource({"0, true", "3, true", "4, false"})
     void slowHostHasFourSeconds(int seconds, boolean expected) {
@@ -63,12 +69,13 @@ class ConfirmationsTest {
                 Node third = Node.started(three, Node.seed(1, port))) {
             await().until(() -> one.names().size() == 2);
 
-            // None of these claims may be confirmed. In the first case, the agent advertises another claim. In the
-            // second, no agent has that boot id. In the third, the agent whose claim would be replaced still answers.
+            // Each of the next three calls asks to replace the advertisement "two", and none may be confirmed. The
+            // first differs from what its agent advertises, the second names an agent process (boot id) that does not
+            // exist, and the third is from another host while the owner of "two" still answers.
             one.membership.confirm(second.self.ranked(9, 9), two);
             one.membership.confirm(Node.claim(2, 77, 9, port), two);
             one.membership.confirm(third.self, two);
-            // This claim replaces that of an agent with another node key and boot id, as after a reinstallation.
+            // Here "two" replaces an advertisement with another public key and boot id, as after a reinstallation.
             await().pollInterval(Duration.ofSeconds(1)).until(() -> {
                 one.membership.confirm(two, Node.claim(2, 55, 9, port).identified(other));
                 return !one.confirmed.isEmpty();

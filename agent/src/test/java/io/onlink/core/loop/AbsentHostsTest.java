@@ -36,7 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** In these tests host b loses its routes because it does not answer, and gossip never hears its agent again. */
+/**
+ * In these tests, the agent removes its routes to host b because b stops answering. The agent then probes b, to restore
+ * the routes if b's kernel answers again even without b's agent.
+ */
 class AbsentHostsTest {
     private static final Advertisement B = Claims.one("b 172.16.165.2 10.42.2.0/24 @1");
     private static final Advertisement C = Claims.one("c 172.16.165.3 10.42.3.0/24 @2");
@@ -62,7 +65,10 @@ class AbsentHostsTest {
         answer(NO_ANSWER);
     }
 
-    /** Lets time pass, gives this answer to each liveness probe, and returns the number of probes. */
+    /**
+     * Advances the clock by {@code seconds}, replies to each liveness probe with {@code answer}, and returns the number
+     * of probes.
+     */
     private int run(int seconds, Reachability answer) throws InterruptedException {
         a.probed.clear();
         for (int i = 0; i < seconds; i++) {
@@ -75,7 +81,7 @@ class AbsentHostsTest {
         return a.probed.size();
     }
 
-    /** Checks that host b is no longer probed or routed, even if it answers a probe that was still outstanding. */
+    /** Checks that the agent no longer probes host b or routes to it, even if b answers an outstanding probe. */
     private void assertFinal() throws InterruptedException {
         String routes = a.kernel.toString();
         answer(TUNNEL);
@@ -125,7 +131,10 @@ class AbsentHostsTest {
         assertThat(a.kernel.toString()).contains("dev ol-wg").doesNotContain(TO_B);
     }
 
-    /** A firewall may have closed the host's gossip port, so that only a probe through the tunnel gets an answer. */
+    /**
+     * Host b answered a probe through the tunnel after its agent fell silent. Later probes must use the tunnel too,
+     * because a firewall may have closed b's gossip port in the underlay.
+     */
     @Test
     void hostWhoseAgentWasSilentBeforeIsAlwaysAskedThroughTheTunnel() throws InterruptedException {
         alive(B, C);
@@ -141,8 +150,8 @@ class AbsentHostsTest {
     }
 
     /**
-     * A relay stops forwarding for a host to which it has no route. The peer that uses the relay could then no longer
-     * probe the absent host.
+     * This host relays packets between another peer and host b, so it keeps a route to b's tunnel address after b stops
+     * answering. Without that route, the other peer could no longer probe b.
      */
     @Test
     void relayKeepsTheRouteForItsPairs() throws InterruptedException {
@@ -256,7 +265,10 @@ class AbsentHostsTest {
         assertFinal();
     }
 
-    /** The removal of any host deletes the IPsec keys of all hosts without routes, so probing host b ends too. */
+    /**
+     * When an operator removes any host from the mesh, the agent deletes its IPsec keys for all hosts to which it has
+     * no routes. It therefore also stops probing the unreachable host b.
+     */
     @Test
     void removalOfAnotherHostIsFinal() throws InterruptedException {
         silence(B);
@@ -310,8 +322,8 @@ class AbsentHostsTest {
     }
 
     /**
-     * A new member takes host b's subnet, a part of the subnet, its address or its name. Host b does not get its routes
-     * back, even after the new member has left.
+     * A new member takes the unreachable host b's subnet, a part of that subnet, b's address or b's name. The routes to
+     * b are then never restored, even after the new member has left.
      */
     @ParameterizedTest
     @ValueSource(

@@ -23,9 +23,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** This class wraps a {@link Node} for the simulation. The main loop runs only when the test calls it. */
+/**
+ * This class runs one agent ({@link Node}) in the simulation tests. The agent's main loop has no thread, and runs only
+ * when the test calls it.
+ */
 public final class BareAgent {
-    /** The hold time and the resync interval below have the default values of a real agent. */
+    /**
+     * This is a real agent's default hold time: how long it keeps the routes to a peer whose agent is silent and whose
+     * host answers only outside the tunnel.
+     */
     public static final Duration HOLD = Duration.ofSeconds(60);
 
     public static final Duration RESYNC = Duration.ofSeconds(30);
@@ -60,8 +66,8 @@ public final class BareAgent {
     }
 
     /**
-     * Creates the main loop. {@code keep} stores the peers for the agent's next start, and {@code afterPass} gets the
-     * report of each pass.
+     * Creates the agent's main loop. {@code askHost} sends a liveness probe to a host, {@code keep} stores the peers
+     * for the agent's next start, and {@code afterPass} gets the report of each round of the loop.
      */
     public void join(
             Membership membership,
@@ -82,7 +88,7 @@ public final class BareAgent {
         due = clock.getAsLong();
     }
 
-    /** Makes the agent look for a free subnet instead of running the main loop. */
+    /** Makes the agent look for a subnet that no other host uses, instead of running its main loop. */
     public void search(
             SubnetChoice.Options options,
             Optional<Prefix> former,
@@ -98,14 +104,14 @@ public final class BareAgent {
     }
 
     /**
-     * Passes a peer's acknowledgement of the wanted subnet to the search. Returns false if the agent is not looking for
-     * a subnet or the payload is malformed.
+     * Handles a peer's reply to this agent's request for a free subnet. {@code boot} identifies the peer's agent
+     * process. Returns false if the agent is not looking for a subnet or the payload is malformed.
      */
     public boolean subnetAck(long boot, byte[] payload) {
         return search != null && search.receive(boot, payload);
     }
 
-    /** Returns the subnet that the search has found, if it has found a subnet yet. */
+    /** Returns the free subnet that the agent has chosen for itself, or nothing if it has not found one yet. */
     public Optional<Prefix> chosen() {
         return chosen;
     }
@@ -126,7 +132,7 @@ public final class BareAgent {
         return joined;
     }
 
-    /** Returns the peer to which this subnet is routed, or null if there is no such peer. */
+    /** Returns the peer to which the agent routes {@code dst}, or null if there is no such peer. */
     public @Nullable NodeName owner(Prefix dst) {
         PassReport report = last;
         return report == null
@@ -138,7 +144,9 @@ public final class BareAgent {
                         .orElse(null);
     }
 
-    /** Returns the destinations of the routes that carry liveness probes to absent hosts. */
+    /**
+     * Returns the prefixes that the agent still routes to unreachable hosts, in order to probe whether they are back.
+     */
     public List<Prefix> ofAbsent() {
         PassReport report = last;
         return report == null
@@ -172,7 +180,7 @@ public final class BareAgent {
         events.overrun();
     }
 
-    /** Handles all queued events. */
+    /** Lets the agent handle all events in its queue, such as gossip updates and kernel notifications. */
     public void step() {
         try {
             if (search != null) {
@@ -202,7 +210,7 @@ public final class BareAgent {
         return search != null ? 0 : agent().pause(clock.getAsLong());
     }
 
-    /** Removes the routes and the tunnel address, as {@code onlink leave} does. Returns whether all were removed. */
+    /** Removes the agent's routes and tunnel address, as {@code onlink leave} does. Returns whether that succeeded. */
     public boolean withdraw() {
         try {
             return node.reconciler().withdraw().isEmpty();
@@ -211,13 +219,13 @@ public final class BareAgent {
         }
     }
 
-    /** Returns the hash of the agent's view of the mesh, or 0 before the first pass of the main loop. */
+    /** Returns the hash of the agent's view of the mesh, or 0 before the first round of its main loop. */
     public long viewHash() {
         PassReport report = last;
         return report == null ? 0 : report.status().viewHash().getAsLong();
     }
 
-    /** Returns the number of lost peers whose routes stay because this host may be isolated. */
+    /** Returns the number of silent peers to which the agent keeps its routes because its own host may be isolated. */
     public int guarded() {
         PassReport report = last;
         return report == null ? 0 : report.status().guarded();

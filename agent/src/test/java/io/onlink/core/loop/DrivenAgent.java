@@ -28,31 +28,31 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A test runs the agent of host a step by step through this class. The kernel and the gossip membership are fakes, and
- * the test moves the clock.
+ * This class lets a test run one agent, on a host named "a", step by step. The kernel and the gossip membership are
+ * fakes, and the test advances the clock.
  */
 public final class DrivenAgent {
     private static final Advertisement SELF = Claims.one("a 172.16.165.33 10.42.1.0/24 @0");
 
-    /** The agent had mesh keys with these fingerprints before its start. */
+    /** These strings stand for the fingerprints of the shared mesh keys that the agent had before its start. */
     private static final List<String> KEYS = List.of("old", "new");
 
     public final FakeKernel kernel;
     public final EventQueue events = new EventQueue();
     public final List<PassReport> reports = new ArrayList<>();
 
-    /** The agent has sent these advertisements. */
+    /** The agent under test has announced these advertisements (its name, address and subnets) through gossip. */
     public final List<Advertisement> advertised = new ArrayList<>();
 
     /** The agent has sent liveness probes to the hosts with these names. */
     public final List<String> probed = new ArrayList<>();
 
-    /** The agent has stored these claims of its own for its next start. */
+    /** The agent has stored these versions of its own advertisement (name, address, subnets) for its next start. */
     final List<Advertisement> storedClaims = new ArrayList<>();
 
     final List<List<Advertisement>> storedPeers = new ArrayList<>();
 
-    /** The seeds that are configured by DNS name resolve to these addresses. */
+    /** The fake gossip membership reports these as the resolved addresses of the seeds (bootstrap peers). */
     public Set<Ipv4> seeds = Set.of();
 
     final List<List<String>> storedKeys = new ArrayList<>();
@@ -71,7 +71,7 @@ public final class DrivenAgent {
             });
     final List<Advertisement> acknowledged = new ArrayList<>();
 
-    /** The agent has asked the hosts at the addresses in these claims to confirm the claims. */
+    /** The agent has asked the host at the address in each of these advertisements to confirm that it is its own. */
     final List<Advertisement> toConfirm = new ArrayList<>();
 
     final List<SubnetAcks.Conflict> objections = new ArrayList<>();
@@ -91,8 +91,8 @@ public final class DrivenAgent {
     }
 
     /**
-     * Creates an agent without nexthop objects, with a hold time of 60 s and a resync every 30 s. The clock starts at
-     * {@code start} nanoseconds.
+     * Creates an agent whose fake kernel has no nexthop objects. Its hold time (a grace period for silent peers) is 60
+     * s, and it rechecks the kernel's routes every 30 s. Its clock starts at {@code start} nanoseconds.
      */
     public DrivenAgent(long start) {
         this(start, false);
@@ -102,7 +102,10 @@ public final class DrivenAgent {
         this(start, nexthopObjects, SELF, Optional.empty());
     }
 
-    /** Creates an agent that advertises {@code self}, in a mesh with or without an authority that signs grants. */
+    /**
+     * Creates an agent that advertises {@code self}. If {@code authority} is present, hosts need a permission signed by
+     * it (a grant) for their subnets.
+     */
     public DrivenAgent(long start, boolean nexthopObjects, Advertisement self, Optional<Authority> authority) {
         this(new FakeKernel("172.16.165.33/24", nexthopObjects), start, self, authority, List.of(), Set.of(), KEYS);
     }
@@ -112,7 +115,7 @@ public final class DrivenAgent {
         this(new FakeKernel("172.16.165.33/24", false), 0, SELF, Optional.empty(), List.of(), seedAddresses, KEYS);
     }
 
-    /** Creates an agent that finds these peers in the cache from before its start. */
+    /** Creates an agent that starts with {@code cachedPeers} as the peers that it stored before a restart. */
     DrivenAgent(FakeKernel kernel, List<Advertisement> cachedPeers) {
         this(kernel, 0, SELF, Optional.empty(), cachedPeers, Set.of(), KEYS);
     }
@@ -158,7 +161,7 @@ public final class DrivenAgent {
         agent = new Agent(settings, self, context, ThreadLocalRandom.current());
     }
 
-    /** Advances the clock, then handles all queued events. */
+    /** Advances the fake clock by {@code seconds}, and then lets the agent handle all events in its queue. */
     public void step(double seconds) throws InterruptedException {
         now += Duration.ofMillis((long) (seconds * 1000)).toNanos();
         agent.handle(events.take(0));
@@ -169,7 +172,7 @@ public final class DrivenAgent {
         agent.handle(events.take(0));
     }
 
-    /** Simulates a process that was frozen for this time, then handles all queued events. */
+    /** Simulates an agent process that was frozen for {@code seconds}, and then lets it handle its queued events. */
     void pause(double seconds) throws InterruptedException {
         long due = now + agent.idle(now);
         now += Duration.ofMillis((long) (seconds * 1000)).toNanos();
@@ -177,7 +180,7 @@ public final class DrivenAgent {
         agent.handle(events.take(0));
     }
 
-    /** Tells the agent that the key file now holds the keys with these fingerprints. */
+    /** Tells the agent that its file of shared mesh keys now holds the keys with these fingerprints. */
     void keys(String... fingerprints) {
         proofs.keys(List.of(fingerprints), now);
     }

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * These tests check what host a does when member m lies about host b. Member m has the mesh key, but not b's node key.
- * The table in docs/internals/trust.md follows from these tests.
+ * These tests check what host a does when mesh member m lies about host b. Member m has the shared gossip key, but not
+ * b's signing key (node key). The table in docs/internals/trust.md follows from these tests.
  */
 class HostileMemberTest {
     private static final String AT_B = "b 172.16.165.2 ";
@@ -99,8 +99,8 @@ class HostileMemberTest {
     }
 
     /**
-     * Returns the claim as gossip delivers it. If the mesh has node keys, the claim names the key {@code shown} and is
-     * signed by {@code signer}.
+     * Returns the advertisement {@code claim} as gossip delivers it. If the hosts of the mesh sign their
+     * advertisements, the result names the public key of {@code shown} and is signed by {@code signer}.
      */
     private Advertisement signed(Advertisement claim, NodeKeyPair shown, NodeKeyPair signer, long revision) {
         Advertisement identified = claim.identified(new Identity(shown.key(), revision, Ipv4.ANY));
@@ -117,7 +117,10 @@ class HostileMemberTest {
                 revision);
     }
 
-    /** Returns a claim that member m has signed. The claim carries host b's grant, of which every member has a copy. */
+    /**
+     * Returns an advertisement that the hostile member m has signed. It carries host b's grant (the certificate for b's
+     * name, address and subnets), of which every member has a copy.
+     */
     private Advertisement ofM(String line) {
         return signed(claim(line, 77, 9, grantOfB), keyOfM, keyOfM, 0);
     }
@@ -127,7 +130,7 @@ class HostileMemberTest {
         a.step(0.1);
     }
 
-    /** Lets time pass while host b answers liveness probes through the tunnel. */
+    /** Advances host a's clock by the given seconds, while host b answers liveness probes through the tunnel. */
     private void pass(int seconds) throws InterruptedException {
         for (int i = 0; i < seconds; i++) {
             a.events.answered(b.name(), b.boot(), Reachability.TUNNEL);
@@ -180,7 +183,8 @@ class HostileMemberTest {
     }
 
     /**
-     * The first column names a lie. The second column names the least protected mesh in which the lie changes no route.
+     * The parameter {@code how} names a lie that a hostile member tells. The parameter {@code safe} names the lowest
+     * security level of the mesh at which that lie changes no route.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
@@ -372,7 +376,8 @@ class HostileMemberTest {
         assertThat(a.storedPeers).last().isEqualTo(List.of());
         hear(ofB(B, 3, 0));
         assertThat(routes()).isEmpty();
-        // Only a grant ties a name to a host.
+        // Member m signs the name of the removed host b with m's own key. If hosts sign their advertisements, only a
+        // grant (a certificate from the mesh's authority) keeps m from using that name.
         hear(ofM(B));
         assertThat(routes().isEmpty()).isEqualTo(kind != Mesh.NODE_KEYS);
     }

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** These tests check what the log and the history say about changes that the kernel refuses. */
+/** These tests check what the agent's log and event history say about route changes that the kernel refuses. */
 class LoopProblemsTest {
     private static final Change ADD =
             new Change.AddRoute(Route.plain(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244")));

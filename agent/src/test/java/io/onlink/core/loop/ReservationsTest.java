@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** In these tests host b loses its routes, and the new host n wants b's subnet. */
+/** In these tests host a removes its routes to host b and reserves b's subnet, and the new host n wants that subnet. */
 class ReservationsTest {
     private static final Advertisement B = Claims.one("b 172.16.165.2 10.42.2.0/24 @1");
     private static final Advertisement C = Claims.one("c 172.16.165.3 10.42.3.0/24 @2");
@@ -47,7 +47,8 @@ class ReservationsTest {
     }
 
     /**
-     * Reports these peers as alive, and returns the reservations that host a advertises to hosts that choose a subnet.
+     * Tells host a that these peers are alive. Returns the subnets that host a then advertises as reserved, each with
+     * its owner and the age of the reservation.
      */
     private List<String> alive(Advertisement... peers) throws InterruptedException {
         a.events.gossip(new MembershipSnapshot(List.of(peers), Set.of(), List.of(), true));
@@ -132,7 +133,10 @@ class ReservationsTest {
         assertThat(alive(C, wants("n 172.16.165.2", "10.42.2.0/24"))).isEmpty();
     }
 
-    /** Agents up to 0.5.0 do not know the ages of reservations, and try all subnets again after a minute. */
+    /**
+     * An agent up to version 0.5.0 cannot pick the oldest subnet reservation, because it does not read their ages. If
+     * it finds no free subnet, it asks for each subnet again after a minute.
+     */
     @Test
     void olderAgentGetsAReservedSubnetIfNoneIsFree() throws InterruptedException {
         dies(B);

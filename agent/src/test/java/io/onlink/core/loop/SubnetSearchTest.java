@@ -19,7 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** In these tests host m wants 10.42.1.0/24, and waits for its only peer to agree. The clock stands still. */
+/** In these tests host m wants the subnet 10.42.1.0/24, and waits for its only peer to agree. No time passes. */
 class SubnetSearchTest {
     private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/22"));
     private static final Prefix WANTED = Prefix.parse("10.42.1.0/24");

@@ -70,11 +70,14 @@ class StateDirectoryTest {
             await().atMost(SOON).until(() -> state.failureCount() > 0);
             Files.delete(path);
         }
-        // On a slow disk, the write ends after close() has returned.
+        // On a slow disk, the peer cache file is written only after close() has returned.
         await().untilAsserted(() -> assertThat(PeerCacheFile.read(path)).isEqualTo(PEERS));
     }
 
-    /** Repeating a failed write could overwrite what {@code onlink join} has written in the meantime. */
+    /**
+     * The agent repeats a failed write only for some state files. For the files in this test, a repeat could overwrite
+     * what {@code onlink join} has written in the meantime.
+     */
     @Test
     void otherFailedWritesAreShownButNotRepeated() throws IOException {
         try (StateDirectory state = StateDirectory.ofAgent(path)) {

@@ -35,8 +35,8 @@ class AccessPacketsTest {
             """;
 
     /**
-     * Checks that the kernel and {@code onlink explain} both agree with each of the lines. A line holds the expected
-     * verdict and a flow.
+     * Checks that the kernel and {@code onlink explain} both give the expected verdicts under the access rules in
+     * {@code settings}. Each line of {@code lines} holds "pass" or "drop" and a flow that arrives on {@code link}.
      */
     private static void check(String settings, String link, String lines) throws Exception {
         AccessPolicy policy = policy(settings);
@@ -263,8 +263,8 @@ class AccessPacketsTest {
     }
 
     /**
-     * An ICMP error about a server's answer comes from the client's side. An example is "fragmentation needed" for a
-     * large answer.
+     * A client may send an ICMP error about a server's answer, such as "fragmentation needed" for a large answer. This
+     * error must reach the server although no access rule allows ICMP.
      */
     @Test
     void errorAboutAnAnswerNeedsNoRule() throws Exception {

@@ -89,8 +89,8 @@ class AccessReconcilerTest {
         Namespace.inside(() -> {
             try (AccessReconciler access = running(WEB);
                     Outside outside = new Outside("mesh0")) {
-                // A pass skips its work only if the peers equal those of the last plan. Plans that the test builds
-                // separately have unequal peers, so all passes here share one plan.
+                // A reconciliation (pass) skips its work only if the peers equal those of the previous Plan. Plans that
+                // the test builds separately have unequal peers, so all reconciliations here derive from this one Plan.
                 Plan clean = plan(List.of(WEB));
                 pass(access, clean);
                 pass(access, clean.keeping(List.of(route(leftover, GUEST))));
@@ -121,8 +121,9 @@ class AccessReconcilerTest {
     }
 
     /**
-     * The packet guard admits packets for a removed LAN until the first reconciliation has ended. An agent can fail and
-     * restart many times before that point.
+     * After a restart with a LAN removed from the settings, the packet filter for tunnel traffic still admits packets
+     * to that LAN until the first reconciliation ends. The access rules must block them until then, and must not pile
+     * up if the agent fails and restarts many times.
      */
     @Test
     void restartKeepsARemovedLanClosedAndRepeatsNoRule() throws Exception {
@@ -157,8 +158,8 @@ class AccessReconcilerTest {
     }
 
     /**
-     * DHCP or cloud-init may set the host's name late in the boot. Docker starts its containers in the stored subnet
-     * under any host name.
+     * DHCP or cloud-init may set the host's name late in the boot. Under any host name, Docker starts its containers in
+     * the subnet that the agent has stored on disk, so the access rules must cover that subnet.
      */
     @ParameterizedTest
     @ValueSource(strings = {"db-1", "localhost"})
@@ -289,8 +290,8 @@ class AccessReconcilerTest {
     }
 
     /**
-     * This test reaches the limit of 50,000 subnets that docs/internals/access.md states. Replacing the nftables table
-     * would lose packets, and would show as a new handle of the table.
+     * This test uses 50,000 subnets, the limit that docs/internals/access.md states. The nftables table must be updated
+     * in place, because replacing it would lose packets. A replaced table would have a new nftables handle.
      */
     @Test
     @Tag("slow")
@@ -313,7 +314,7 @@ class AccessReconcilerTest {
         });
     }
 
-    /** The packets and the nftables transactions run on different processors, if the machine has two. */
+    /** One thread sends packets while another updates nftables. They run in parallel if the machine has two CPUs. */
     @Test
     @Tag("slow")
     void joinsAndDeathsAmongManyPeersLoseNoPacket() throws Exception {

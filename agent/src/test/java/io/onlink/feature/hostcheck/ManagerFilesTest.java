@@ -80,7 +80,7 @@ class ManagerFilesTest {
         write("etc/systemd/network/00-onlink.network", "[Match];Name=tunl0;[Link];Unmanaged=yes");
         assertThat(ManagerFiles.managing("tunl0", root)).isEmpty();
         assertThat(ManagerFiles.managing("br0", root)).contains(all);
-        // A file in /etc masks its namesake in /lib.
+        // A systemd-networkd file in /etc masks the file of the same name in /lib.
         write("etc/systemd/network/10-all.network", "");
         assertThat(ManagerFiles.managing("br0", root)).isEmpty();
     }

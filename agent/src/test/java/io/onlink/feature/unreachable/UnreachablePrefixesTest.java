@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** These tests check the unreachable routes of host a on a real kernel. */
+/** These tests check the routes of type "unreachable" that the agent of host a installs in a real kernel. */
 @Tag("netns")
 class UnreachablePrefixesTest {
     private static final Ipv4 NODE_IP = Ipv4.parse("172.16.165.33");
@@ -72,7 +72,10 @@ class UnreachablePrefixesTest {
                 List.of());
     }
 
-    /** Starts an agent, gives it each set of peers in turn, and returns its status lines about unreachable routes. */
+    /**
+     * Starts an agent and reconciles its routes for each string in {@code peers}, which lists a set of peers. Returns
+     * the agent's status lines about routes of type "unreachable".
+     */
     private String agent(String flags, String... peers) throws Exception {
         try (LinuxKernel kernel = LinuxKernel.open("tunl1");
                 UnreachablePrefixes prefixes = prefixes(flags)) {
@@ -209,7 +212,10 @@ class UnreachablePrefixesTest {
         });
     }
 
-    /** Starts an agent and applies each view. Host b then departs for this cause, and a last pass has no peers. */
+    /**
+     * Starts an agent and reconciles its routes with each set of peers in {@code views}. Host b then leaves the mesh
+     * for the given cause, and a last reconciliation runs without peers.
+     */
     private void departs(String flags, Departure.Cause cause, PeerView... views) throws Exception {
         try (LinuxKernel kernel = LinuxKernel.open("tunl1");
                 UnreachablePrefixes prefixes = prefixes(flags)) {
@@ -256,8 +262,9 @@ class UnreachablePrefixesTest {
     }
 
     /**
-     * An unreachable route remains from before the agent's start, and the first column names the owner of its subnet,
-     * if the owner is known. Host b is then removed or forgotten.
+     * A route of type "unreachable" remains from an earlier run of the agent, and {@code owner} names the host that had
+     * its subnet, or is empty if that host is unknown. Host b is then removed or forgotten, as {@code cause} says. The
+     * parameter {@code unreachable} says whether the route must remain.
      */
     @ParameterizedTest
     @CsvSource({

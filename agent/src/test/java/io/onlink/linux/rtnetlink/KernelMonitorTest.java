@@ -298,7 +298,7 @@ class KernelMonitorTest {
                 assertThat(overruns).hasValue(0);
                 hold.countDown();
                 await().until(() -> overruns.get() > 0);
-                // The kernel's counter confirms that the socket's buffer was full (ENOBUFS).
+                // The kernel's drop counter in /proc confirms that the netlink socket's buffer was full (ENOBUFS).
                 assertThat(dropped()).isPositive();
                 assertThat(monitor).isNotNull();
             }

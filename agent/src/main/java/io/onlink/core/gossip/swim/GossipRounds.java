@@ -6,19 +6,20 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * This class sends queued updates to a few random members at a time, as memberlist does in its gossip interval. SWIM
- * itself lets updates travel only with pings and acks.
+ * This class periodically sends queued membership updates to a few random members, as HashiCorp's memberlist does. The
+ * original SWIM protocol only piggybacks updates on pings and acks.
  */
 final class GossipRounds {
     /** This many members receive updates in one round. */
     static final int FANOUT = 3;
 
-    /** A node tells this many members at once about a change of its own record. */
+    /** A node immediately tells this many members when its own membership record changes. */
     static final int ANNOUNCE_TO = 12;
 
     /**
-     * Each member broadcasts a leave again after these nanoseconds, for members whose outage was too short to be
-     * noticed. After a longer outage, a member is told of all leaves when it returns.
+     * This many nanoseconds after hearing that a host has left the mesh, each member gossips that news again. This
+     * reaches members that missed it in an outage too short to be detected. A member that returns from a longer outage
+     * is told of all hosts that have left.
      */
     private static final long REPEAT_LEAVE_AFTER = TimeUnit.SECONDS.toNanos(20);
 
@@ -50,7 +51,10 @@ final class GossipRounds {
         }
     }
 
-    /** Queues the leaves that this node has heard before this time, each once. It looks for them once a second. */
+    /**
+     * Queues the news that a member has left for a second round of gossip, once for each member whose leave this node
+     * heard before {@code until}. The method does this work at most once a second.
+     */
     private void repeatLeaves(long until) {
         if (until - leavesRepeatedUntil < Timing.PROBE_INTERVAL) {
             return;
@@ -58,7 +62,8 @@ final class GossipRounds {
         for (MemberList.Tombstone tombstone : membership.members.tombstones()) {
             Member member = tombstone.member();
             boolean due = tombstone.since() - leavesRepeatedUntil >= 0 && tombstone.since() - until < 0;
-            // If the host has returned, a late report of its leave could remove its routes for a moment.
+            // A leave is not repeated if the host has rejoined, because other members could then briefly remove their
+            // routes to that host.
             if (due && member.state() == State.LEFT && !membership.members.isPresentAt(member.contact())) {
                 membership.broadcasts.add(member.boot());
             }
@@ -66,7 +71,7 @@ final class GossipRounds {
         leavesRepeatedUntil = until;
     }
 
-    /** Tells some members at once about a change of this node's own record. */
+    /** Immediately tells some random members that this node's own membership record has changed. */
     void announceSelf() {
         announceSelf(fewerUnderOverload(ANNOUNCE_TO));
     }
@@ -75,7 +80,7 @@ final class GossipRounds {
         return membership.health.overload.isHeavy() ? 1 : members;
     }
 
-    /** Sends this node's own record to up to {@code max} members at once. */
+    /** Immediately sends this node's own membership record to up to {@code max} random members. */
     void announceSelf(int max) {
         List<Member> self = List.of(membership.self());
         randomMembers(max).forEach(member -> outbox.send(member.contact(), new Message.News(self)));

@@ -18,7 +18,10 @@ public final class OwnedSubnets {
         peers.forEach(peer -> peer.subnets().forEach(subnet -> owners.put(subnet, peer.name())));
     }
 
-    /** Returns a peer whose subnet overlaps this subnet. Owned subnets are disjoint, so two lookups suffice. */
+    /**
+     * Returns a peer whose subnet overlaps {@code subnet}. The peers' subnets are disjoint, so only the two entries
+     * next to {@code subnet} in the sorted map need to be checked.
+     */
     public Optional<NodeName> ownerOf(Prefix subnet) {
         return Stream.of(owners.floorEntry(subnet), owners.higherEntry(subnet))
                 .filter(owned -> owned != null && owned.getKey().overlaps(subnet))

@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A dead host has lost its routes without a leave. Only monitoring uses this record.
+ * A dead host stopped answering without announcing a leave, so this host removed the routes to it. Only monitoring uses
+ * this record.
  *
- * @param httpPort the port at which the host served metrics; 0 if it served none, and -1 if its agent did not tell
- * @param since the time of the death by the wall clock, which is the only clock that survives a restart
+ * @param httpPort the port at which the dead host served metrics; 0 if it served none, and -1 if it did not advertise
+ *     this
+ * @param since when the host was declared dead, by the wall clock, which is the only clock that survives a restart
  */
 public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) {
     /** Monitoring lists a dead host for this long. The alert for that host fires after five minutes. */
@@ -36,12 +38,12 @@ public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) 
                 Instant.ofEpochSecond(Long.parseLong(words[3])));
     }
 
-    /** Returns whether monitoring still lists the host. A clock that was set back does not prolong the listing. */
+    /** Returns whether monitoring still lists this dead host. Setting the clock back does not prolong the listing. */
     public boolean isListed(Instant now) {
         return Duration.between(since, now).abs().compareTo(LISTED) < 0;
     }
 
-    /** Returns the line for the state file, with name, node IP, port and seconds since 1970. */
+    /** Returns this record as a line of the state file {@code dead}: name, node IP, port and seconds since 1970. */
     @Override
     public String toString() {
         return name + " " + nodeIp + " " + httpPort + " " + since.getEpochSecond();

@@ -1,34 +1,34 @@
 package io.onlink.core.mesh.member;
 
 /**
- * A departure says why a peer has lost its routes, or why the mesh has stopped waiting for a host without routes.
+ * A departure says why this host has removed its routes to a peer, or no longer expects an unreachable peer back.
  *
- * @param lostAt the time of the event, in nanoseconds of a monotonic clock. For a host that does not answer, it is the
- *     time when gossip lost the agent, or when the host last answered
+ * @param lostAt the time of the departure, in nanoseconds of a monotonic clock. For a peer that does not answer probes,
+ *     it is the time of its last answer, or else the time when gossip stopped hearing its agent
  */
 public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
-    /** Returns whether the mesh does not trust the host any more. */
+    /** Returns whether the departed peer is no longer trusted, because it was removed or lacks a valid mesh key. */
     public boolean isExpulsion() {
         return cause == Cause.EXPELLED || cause == Cause.REMOVED;
     }
 
-    /** A cause is the event that has ended a host's routes, or the mesh's wait for that host. */
+    /** A cause is the event that has ended the routes to a peer, or the wait for an unreachable peer's return. */
     public enum Cause {
         /** The host's agent has announced its leave. */
         LEFT,
-        /** The host does not answer, while other peers are heard. */
+        /** The host does not answer liveness probes, while other peers are heard. */
         NO_ANSWER,
-        /** The host has answered only on the underlay, or could not be asked, for longer than the settings allow. */
+        /** For longer than configured, the host has answered probes only on the underlay, or could not be probed. */
         EXPIRED,
-        /** A live node has the host's node IP. */
+        /** Another, live host now has the departed host's node IP. */
         REPLACED,
         /** A mesh key was deleted, and the host has not answered under a remaining key. */
         EXPELLED,
-        /** The host's agent is silent, and its Kubernetes Node was deleted. */
+        /** Gossip no longer hears the host's agent, and the host's Kubernetes Node was deleted. */
         DELETED,
-        /** {@code onlink remove} has taken the host out, or the mesh key was changed without that host. */
+        /** An operator has run {@code onlink remove} for the host, or the mesh key was changed without it. */
         REMOVED,
-        /** {@code onlink forget} has named the host, which had lost its routes before. */
+        /** An operator has run {@code onlink forget} for the host, which was already unreachable. */
         FORGOTTEN;
 
         /** Returns whether the host may have died, or may only be out of reach. */

@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The exclusions say whose claims must be refused, after {@code onlink remove} or a change of the mesh key. The thread
- * {@code onlink-orders} writes the exclusions, and the agent's loop reads them.
+ * The exclusions say which hosts' advertisements must be refused, after {@code onlink remove} or a change of the mesh
+ * key. The thread {@code onlink-orders} writes the exclusions, and the agent's route loop reads them.
  */
 public final class Exclusions {
-    /** At most this many removals are kept. Beyond that, the oldest removal is forgotten. */
+    /** At most this many removals of hosts are kept. Beyond that, the oldest removal is forgotten. */
     public static final int MAX_REMOVALS = 256;
 
-    /** A removal counts as recent for this time, in which the loop is sure to run a pass. */
+    /** A host's removal counts as recent for this long, so that the route loop is sure to run once in that time. */
     private static final Duration LATELY = Duration.ofSeconds(10);
 
     private final Consumer<List<Removal>> store;
@@ -31,7 +31,7 @@ public final class Exclusions {
     private boolean news;
     private volatile List<Advertisement> heard = List.of();
 
-    /** Continues with the stored removals. {@code store} keeps them for the next start, without waiting. */
+    /** Starts with the {@code stored} removals. {@code store} saves each new list of removals, and must not block. */
     public Exclusions(List<Removal> stored, Consumer<List<Removal>> store) {
         this.store = store;
         use(stored);
@@ -70,7 +70,7 @@ public final class Exclusions {
         return byName.containsKey(claim.name()) && isRemoved(KnownNode.of(claim, 0));
     }
 
-    /** Returns the claims of the removed hosts whose agents gossip still hears. */
+    /** Returns the advertisements of the removed hosts whose agents gossip still hears. */
     public List<Advertisement> heard() {
         return heard;
     }
@@ -79,23 +79,23 @@ public final class Exclusions {
         heard = List.copyOf(runs);
     }
 
-    /** Returns whether a removal has arrived within the last ten seconds. */
+    /** Returns whether this agent has learned of a host's removal within the last ten seconds. */
     public synchronized boolean hasRemovedLately(long now) {
         return removedAt.isPresent() && now - removedAt.getAsLong() < LATELY.toNanos();
     }
 
-    /** Notes that the old mesh keys are retired, and that only these hosts are known to have the new key. */
+    /** Notes that the old mesh keys are retired, and that only the named hosts are known to have the new key. */
     public synchronized void keepOnly(Set<NodeName> names) {
         kept = Optional.of(names);
         news = true;
     }
 
-    /** Returns whether there is a removal or a retired key that the loop has not applied yet. */
+    /** Returns whether the route loop has yet to apply a host's removal or the retirement of a mesh key. */
     public synchronized boolean hasNews() {
         return news;
     }
 
-    /** Resets {@link #hasNews}. Returns the hosts with the new key if a rotation has ended since the last call. */
+    /** Resets {@link #hasNews}. If a key rotation has ended since the last call, returns the hosts with the new key. */
     synchronized Optional<Set<NodeName>> takeNews() {
         Optional<Set<NodeName>> names = kept;
         kept = Optional.empty();

@@ -18,14 +18,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * This class answers the hosts that are choosing a subnet. It names the subnets that gossip does not show them: the
- * subnets of silent peers, reserved subnets, and the subnets that the choosing host itself had before.
+ * This class tells hosts that are choosing a subnet about the subnets that gossip does not show them: those of peers
+ * whose agents are not heard, those reserved for unreachable hosts, and those that the choosing host had before.
  */
 public final class HeldSubnets {
     private final Supplier<ReservedSubnets> reserved;
     private final Function<NodeName, List<Prefix>> lastSubnets;
 
-    /** The map has the boot ids of older agents that do not know reservations and have found no free subnet. */
+    /** These are the boot ids, by host, of agents that found no free subnet and are too old to know reservations. */
     private final Map<NodeName, Long> foundNothing = new HashMap<>();
 
     HeldSubnets(HostRegister register) {
@@ -39,7 +39,10 @@ public final class HeldSubnets {
         this.lastSubnets = name -> List.of();
     }
 
-    /** Notes a claim without subnets. An older agent that has given up its search may take a reserved subnet next. */
+    /**
+     * Handles an advertisement without subnets ({@code now}). If an agent too old to know reservations wanted a subnet
+     * {@code before} and has given up, it may take a reserved subnet next.
+     */
     void claimsNothing(Advertisement before, Advertisement now) {
         if (!now.features().contains(Feature.KNOWS_RESERVATIONS)
                 && before.reservations().wanted().isPresent()
@@ -53,10 +56,11 @@ public final class HeldSubnets {
     }
 
     /**
-     * Returns the subnets that this agent must name to the hosts that are choosing a subnet.
+     * Returns the taken or reserved subnets that this agent must announce to hosts that are choosing a subnet.
      *
-     * @param silent the owners of subnets that gossip does not show: silent peers, and acknowledged choosers
-     * @param told the subnets that this agent names already
+     * @param silent the owners of subnets that gossip does not show: peers whose agents are not heard, and hosts whose
+     *     choice of a subnet this agent has acknowledged
+     * @param told the subnets that this agent announces already
      */
     public List<Held> toTell(Supplier<Stream<Advertisement>> alive, Supplier<Stream<Peer>> silent, List<Held> told) {
         List<Held> held = new ArrayList<>();
@@ -76,7 +80,7 @@ public final class HeldSubnets {
                             .filter(node.reservations()::wants)
                             .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
             if (onlyReserved.addAll(inTheWay(node, expected))) {
-                // The choosing host tries higher subnets next, so it learns of their reservations in advance.
+                // A host that is refused a subnet tries higher ones next, so it is told which of them are reserved.
                 expected.stream()
                         .filter(one -> one.subnet().compareTo(wanted) > 0)
                         .sorted(Comparator.comparing(Held::subnet))
@@ -84,7 +88,7 @@ public final class HeldSubnets {
                         .forEach(ahead::add);
             }
         }
-        // This agent need not name a subnet that another member names already.
+        // This agent need not start to announce a held subnet that another member announces already.
         return Stream.of(held, onlyReserved, ahead)
                 .flatMap(List::stream)
                 .filter(one -> told.contains(one)
@@ -95,7 +99,7 @@ public final class HeldSubnets {
                 .toList();
     }
 
-    /** Returns whether a choosing host wants a reserved subnet, or another subnet than it had before. */
+    /** Returns whether a host that is choosing a subnet wants another host's reserved one, or not its last one. */
     public boolean objectsTo(Advertisement chooser) {
         List<Held> expected = reservedFor(chooser);
         List<Prefix> before = earlierSubnets(chooser, expected);

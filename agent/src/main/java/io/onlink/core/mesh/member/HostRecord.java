@@ -5,53 +5,53 @@ import io.onlink.core.mesh.Advertisement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link HostRegister} has one such record for each host name. Only the register and its files use them. */
+/** This record holds what the {@link HostRegister} knows about one host. Only the register and its files use it. */
 final class HostRecord {
-    /** The host had this name, node IP and node key in its last claim. */
+    /** The host had this name, node IP and node key in its last advertisement. */
     KnownNode node;
 
-    /** The flag says that the mesh expects this host back whenever the host has no routes. */
+    /** This is true if the host is expected to return whenever it becomes unreachable. */
     boolean expected;
 
-    /** Gossip hears the host's agent. */
+    /** This is true while gossip reports the host's agent as running. */
     boolean heard;
 
-    /** This is the host's claim while the host has routes here, and null otherwise. */
+    /** This is the peer's last advertisement while the local host routes to that peer, and null otherwise. */
     @Nullable
     Advertisement claim;
 
-    /** The host's agent had this boot id in its last claim. It is 0 if this agent has seen no claim since its start. */
+    /** The host's agent last advertised this boot id. It is 0 if the local agent has seen none since it started. */
     long boot;
 
-    /** The register numbers the losses of hosts, and this is the number of this host's last loss. */
+    /** This serial number is assigned each time the host is lost, so that lost hosts can be sorted by time of loss. */
     long lossNumber;
 
-    /** The host gets these subnets again when it chooses a subnet, unless another host has taken them. */
+    /** The host had these subnets last. It gets them again when it chooses a subnet, unless they are taken by then. */
     List<Prefix> lastSubnets = List.of();
 
-    /** New hosts avoid these subnets, because the host is expected back and has no routes to them now. */
+    /** New hosts avoid these subnets: they are not routed now, but their owner is expected to use them again. */
     List<Prefix> reserved = List.of();
 
     /** Monitoring lists the host as dead by this entry. It is null if the host has not died lately. */
     @Nullable
     DeadHost death;
 
-    /** Another agent has reported the host's leave, but has shown no proof. */
+    /** Another agent has reported that the host has left the mesh, but has shown no proof. */
     boolean saidToHaveLeft;
 
-    /** A former host was lost at this time, in seconds since 1970. It is 0 after a leave, removal or key change. */
+    /** A host whose return is not expected was lost at this Unix time. It is 0 after a leave, removal or key change. */
     long lostAt;
 
     HostRecord(KnownNode node) {
         this.node = node;
     }
 
-    /** Returns whether the host has no routes, and the mesh waits for it. */
+    /** Returns whether the routes to the host were removed, and the host is expected to return. */
     boolean isGone() {
         return expected && claim == null;
     }
 
-    /** Returns whether the host has no routes, and the mesh does not wait for it. */
+    /** Returns whether the routes to the host were removed, and the host is not expected to return. */
     boolean isFormer() {
         return !expected && claim == null;
     }

@@ -28,34 +28,35 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The register has one record for each other host. It alone says whether the mesh expects a host back, and which name,
- * address and subnets that host still holds.
+ * The register has one record for each other host. It alone says whether an unreachable host is expected back, and
+ * which name, address and subnets that host still holds.
  *
- * <p>A host without routes is not necessarily out of the mesh: it may be switched off for a week. So the {@link
- * MemberTable} decides only about routes, and reports to the register when it hears or loses a peer. A lasting host is
- * <em>expected</em> from then on, also across restarts of this agent, until there is evidence of its end:
+ * <p>An unreachable host is not necessarily out of the mesh: it may be switched off for a week. So the
+ * {@link MemberTable} decides only about routes, and reports to the register when it hears or loses a peer. Once heard,
+ * a host that is not ephemeral is <em>expected</em>, also across restarts of this agent, until one of these happens:
  *
  * <ul>
- *   <li>The host has announced its leave, or its Kubernetes Node was deleted.
- *   <li>A command has forgotten or removed the host, or a change of the mesh key has left it behind.
- *   <li>Another lasting host has its node IP.
+ *   <li>The host announces its leave, or its Kubernetes Node is deleted.
+ *   <li>An operator forgets or removes the host by command, or the mesh key is changed without it.
+ *   <li>Another host that is not ephemeral takes its node IP.
  * </ul>
  *
- * <p>Time alone is no such evidence. While an expected host has no routes, the status names it as gone, its subnets are
- * reserved and have unreachable routes, and the mesh key cannot be changed without it. Any other host without routes is
- * a <em>former</em> host. Its record stays only for {@code onlink remove}, because it may still have the mesh key.
+ * <p>Time alone never ends the wait. An expected host to which this host no longer routes is <em>gone</em>: the status
+ * lists it, its subnets are reserved and have routes of type unreachable, and the mesh key cannot be changed without
+ * it. Any other host that is no longer routed to is a <em>former</em> host. Its record stays only for {@code onlink
+ * remove}, because it may still have the mesh key.
  *
- * <p>The usual mistake is a second list of lost hosts, built from the departures of each pass. Such a list misses the
- * evidence that arrives after the routes have gone. Ask the register each time instead.
+ * <p>Do not build a second list of lost hosts from the departures that the route loop sees. Such a list misses a leave
+ * or removal that arrives after the routes were removed. Ask the register each time instead.
  *
- * <p>The loop and the thread {@code onlink-orders} change the register, and any thread may read it. The wall clock only
- * dates entries for people and for monitoring.
+ * <p>The route loop and the thread {@code onlink-orders} change the register, and any thread may read it. The wall
+ * clock only dates entries for people and for monitoring.
  */
 public final class HostRegister {
-    /** At most this many hosts are expected. Beyond that, the host that was lost first becomes a former host. */
+    /** At most this many hosts count as members. Beyond that, the host that was lost first is not expected back. */
     public static final int MAX_HOSTS = 12_000;
 
-    /** At most this many former hosts have a record. Beyond that, the oldest record is deleted. */
+    /** Records are kept for at most this many former members of the mesh. Beyond that, the oldest is deleted. */
     public static final int MAX_FORMER = 1024;
 
     /** At most this many subnets count as reserved. Beyond that, the oldest reservations are left out. */
@@ -63,18 +64,18 @@ public final class HostRegister {
 
     /** The register reports the changes that belong in {@code onlink history} to this listener. */
     public interface Listener {
-        /** Reports that a member has another node key than in its last claim. */
+        /** Reports that a member advertises another node key {@code now} than it did {@code before}. */
         default void keyChanged(KnownNode before, KnownNode now) {}
 
-        /** Reports that another host has claimed a reserved subnet. */
+        /** Reports that the host {@code taker} now owns a subnet that was reserved for another host. */
         default void givenOut(Held subnet, NodeName taker) {}
     }
 
     /**
-     * An entry is a copy of one record, for other threads.
+     * An entry is a copy of the register's record of one peer, for other threads.
      *
-     * @param claim the claim of a host that has routes; null for any other host
-     * @param heard whether gossip hears the host's agent
+     * @param claim the peer's advertisement if this host routes to the peer; null otherwise
+     * @param heard whether gossip hears the peer's agent
      */
     public record Entry(KnownNode node, @Nullable Advertisement claim, boolean heard) {}
 
@@ -92,7 +93,7 @@ public final class HostRegister {
     private long losses;
     private boolean changed = true;
 
-    /** Continues with the stored records. A host that is {@code removed} is not expected, whatever the files say. */
+    /** Loads the host records from {@code files}. A host that matches {@code removed} is never expected back. */
     public HostRegister(RegisterFiles files, Predicate<KnownNode> removed, InstantSource clock, Listener listener) {
         this.files = files;
         this.clock = clock;
@@ -106,14 +107,17 @@ public final class HostRegister {
                 RegisterFiles.NONE, node -> false, InstantSource.fixed(Instant.EPOCH), new Listener() {});
     }
 
-    /** Sets this host's own claim when its loop starts. No record has this host's name from then on. */
+    /** Sets this host's own advertisement when the route loop starts. From then on, no record has this host's name. */
     public synchronized void startAs(Advertisement claim) {
         self = claim;
         records.remove(claim.name());
         change();
     }
 
-    /** Notes a peer that has routes. A forgotten host is expected again only when gossip hears its agent. */
+    /**
+     * Notes that this host routes to the peer that advertises {@code claim}. After {@code onlink forget}, that peer
+     * counts as a permanent member again only if gossip has {@code heard} its agent.
+     */
     synchronized void routed(Advertisement claim, boolean heard) {
         if (self != null && claim.name().equals(self.name())) {
             return;
@@ -147,7 +151,7 @@ public final class HostRegister {
         change();
     }
 
-    /** Reserves the subnets of an expected host whose routes to these subnets are about to be removed. */
+    /** Reserves a peer's subnets just before the routes to them are removed, if that peer is expected to return. */
     synchronized void reserve(NodeName name, List<Prefix> subnets) {
         HostRecord host = records.get(name);
         if (host != null && host.expected) {
@@ -156,7 +160,7 @@ public final class HostRegister {
         }
     }
 
-    /** Notes that a host has no routes any more. Returns whether the mesh expects that host back. */
+    /** Notes that the routes to the named host were removed. Returns whether that lost host is expected back. */
     synchronized boolean lost(NodeName name, Cause cause) {
         HostRecord host = records.get(name);
         if (host == null) {
@@ -179,7 +183,7 @@ public final class HostRegister {
         return host.expected;
     }
 
-    /** Ends the wait for each host without routes whose leave gossip proves, such as a leave during an outage. */
+    /** Stops waiting for each unreachable host for which gossip has proof of a leave, as after a network outage. */
     public synchronized void noteLeaves(MembershipSnapshot gossip) {
         if (gossip.left().isEmpty()) {
             return;
@@ -194,10 +198,10 @@ public final class HostRegister {
     }
 
     /**
-     * Applies the leaves that happened while this agent was stopped, as other agents report them. No route changes.
+     * Applies other agents' reports of hosts that left the mesh while this agent was stopped. No route changes.
      *
      * @param boots the boot ids of the agents that are said to have left
-     * @param trusted whether the report ends the wait for a host. Otherwise the host only does not count as dead
+     * @param trusted whether to stop expecting those hosts back; if false, they only stop counting as dead
      */
     public synchronized void saidToHaveLeft(Set<Long> boots, boolean trusted) {
         for (HostRecord host : records.values()) {
@@ -213,7 +217,7 @@ public final class HostRegister {
         store();
     }
 
-    /** Stops expecting these hosts back, unless gossip hears them. A silent host keeps its routes for now. */
+    /** Stops waiting for the return of the named hosts, unless gossip hears them. Existing routes to them stay. */
     public synchronized void forget(Collection<NodeName> names) {
         for (NodeName name : names) {
             HostRecord host = records.get(name);
@@ -224,7 +228,7 @@ public final class HostRegister {
         store();
     }
 
-    /** Takes a removed host out, unless a new installation has its name by now. The loop then ends its routes. */
+    /** Ends a removed host's membership, unless a new installation has its name. The route loop deletes the routes. */
     public synchronized void remove(Removal removal) {
         HostRecord host = records.get(removal.node().name());
         if (host != null && !host.isFormer() && removal.covers(host.node)) {
@@ -233,7 +237,7 @@ public final class HostRegister {
         }
     }
 
-    /** Takes out the hosts that a change of the mesh key has left behind. No former host has the present key then. */
+    /** Marks the hosts that did not get the new mesh key as former members. No former member has that key. */
     public synchronized void keyRetired(Collection<NodeName> leftBehind) {
         leftBehind.stream().map(records::get).filter(Objects::nonNull).forEach(this::takeOut);
         all().filter(HostRecord::isFormer).forEach(host -> host.lostAt = 0);
@@ -251,7 +255,7 @@ public final class HostRegister {
         store();
     }
 
-    /** Stops expecting a host back. If the host has no routes to lose, {@link #takeEnded} tells the loop. */
+    /** Stops expecting a host to return. If it is no longer routed to, {@link #takeEnded} reports it to the loop. */
     private void end(HostRecord host, Cause cause, long lostAt) {
         if (host.isGone()) {
             ended.put(host.node.name(), cause);
@@ -278,12 +282,12 @@ public final class HostRegister {
         reserved = null;
     }
 
-    /** Returns whether the loop needs a pass, because the wait for a host without routes has ended. */
+    /** Returns whether the route loop must run, because the wait for an unreachable host's return has ended. */
     public synchronized boolean hasEnded() {
         return !ended.isEmpty();
     }
 
-    /** Returns the hosts without routes that the mesh has stopped expecting since the last call. */
+    /** Returns the unreachable hosts that have ceased to be expected back since the last call, each with the cause. */
     synchronized Map<NodeName, Cause> takeEnded() {
         if (changed && all().anyMatch(HostRecord::isGone)) {
             giveWayToSuccessors();
@@ -293,7 +297,7 @@ public final class HostRegister {
         return hosts;
     }
 
-    /** Stops expecting a gone host whose node IP a lasting host has, which is its replacement or its new name. */
+    /** Stops waiting for a lost host if a non-ephemeral host has its node IP, as after a replacement or renaming. */
     private void giveWayToSuccessors() {
         Set<Ipv4> ofLasting = new HashSet<>();
         Set<Ipv4> inUse = new HashSet<>();
@@ -307,7 +311,7 @@ public final class HostRegister {
         }
         if (self != null) {
             inUse.add(self.nodeIp());
-            // A host behind NAT may have moved to another private network that uses the same addresses.
+            // Behind NAT, this host's node IP proves no replacement: another private network may use that address too.
             if (!self.isEphemeral() && self.attachment().site().nat().isEmpty()) {
                 ofLasting.add(self.nodeIp());
             }
@@ -316,13 +320,13 @@ public final class HostRegister {
             if (ofLasting.contains(host.node.nodeIp())) {
                 end(host, Cause.REPLACED, seconds());
             } else if (host.death != null && inUse.contains(host.death.nodeIp())) {
-                // Prometheus would scrape the other host under the dead host's name.
+                // Another host has the dead host's address now, and Prometheus would scrape it under the dead name.
                 host.death = null;
             }
         }
     }
 
-    /** Ends the reservations of hosts that have routes again, and of subnets that another peer has now. */
+    /** Ends the reservation of each subnet whose owner is back in {@code view}, or that another peer there owns now. */
     public synchronized void claimedBy(PeerView view) {
         List<HostRecord> owners = all().filter(host -> !host.reserved.isEmpty()).toList();
         if (owners.isEmpty()) {
@@ -344,7 +348,7 @@ public final class HostRegister {
         }
     }
 
-    /** Ends the reservation of a subnet that another host has taken, which may be this host. */
+    /** Ends the reservation of a subnet, because {@code taker} has taken that subnet. The taker may be this host. */
     public synchronized void taken(Held subnet, NodeName taker) {
         listener.givenOut(subnet, taker);
         HostRecord host = records.get(subnet.owner());
@@ -356,7 +360,7 @@ public final class HostRegister {
         }
     }
 
-    /** Stores the records soon if they have changed. The loop calls this method after each pass, and at its end. */
+    /** Saves the host records soon if they changed. The route loop calls this after each round and when it stops. */
     public synchronized void storeChanges() {
         if (changed || deaths.size() != dead().size()) {
             store();
@@ -371,7 +375,7 @@ public final class HostRegister {
         List<HostRecord> former = byLoss(HostRecord::isFormer);
         former.subList(0, Math.max(0, former.size() - MAX_FORMER)).forEach(host -> records.remove(host.node.name()));
         deaths = listed(gone.stream().map(host -> host.death).filter(Objects::nonNull));
-        // The expected hosts stay in the order of their joins, so that a death does not rewrite their long file.
+        // The members are written in the order in which they joined, so a host's death does not change this long file.
         files.nodes()
                 .keep()
                 .accept(all().filter(host -> host.expected)
@@ -382,19 +386,19 @@ public final class HostRegister {
         files.dead().keep().accept(deaths);
     }
 
-    /** Returns whether the mesh waits for this host whenever the host has no routes. */
+    /** Returns whether the named host is expected to return whenever it becomes unreachable. */
     public synchronized boolean expects(NodeName name) {
         HostRecord host = records.get(name);
         return host != null && host.expected;
     }
 
-    /** Returns whether other agents say that this silent host has left. */
+    /** Returns whether other agents say that the named host, which gossip no longer hears, has left the mesh. */
     public synchronized boolean isSaidToHaveLeft(NodeName name) {
         HostRecord host = records.get(name);
         return host != null && host.saidToHaveLeft;
     }
 
-    /** Returns the hosts that have no routes and are expected back, sorted by name. */
+    /** Returns the lost hosts that are no longer routed to but are expected back, sorted by name. */
     public synchronized List<KnownNode> gone() {
         return all().filter(HostRecord::isGone)
                 .map(host -> host.node)
@@ -402,7 +406,7 @@ public final class HostRegister {
                 .toList();
     }
 
-    /** Returns the gone hosts that monitoring lists, as of the last pass. They have died within the last hour. */
+    /** Returns for monitoring the hosts that died within the last hour, as of the last round of the route loop. */
     public synchronized List<DeadHost> dead() {
         return listed(deaths.stream());
     }
@@ -412,12 +416,12 @@ public final class HostRegister {
         return hosts.filter(host -> host.isListed(now)).toList();
     }
 
-    /** Returns the hosts that belong to the mesh: those that have routes, and those that are expected back. */
+    /** Returns the mesh's members: the peers that this host routes to, and lost hosts that are expected back. */
     public synchronized List<Entry> members() {
         return all().filter(host -> !host.isFormer()).map(HostRegister::entry).toList();
     }
 
-    /** Returns the host with this name if it has routes or is expected back. */
+    /** Returns the named peer if this host routes to it, or if it is unreachable and expected back. */
     public synchronized Optional<Entry> member(NodeName name) {
         HostRecord host = records.get(name);
         return host == null || host.isFormer() ? Optional.empty() : Optional.of(entry(host));
@@ -427,7 +431,7 @@ public final class HostRegister {
         return new Entry(host.node, host.claim, host.heard);
     }
 
-    /** Returns the hosts that have no routes and are not expected back, beginning with the earliest loss. */
+    /** Returns the hosts that are neither routed to nor expected to return, beginning with the one lost first. */
     public synchronized List<FormerHost> former() {
         return lines(byLoss(HostRecord::isFormer));
     }
@@ -450,7 +454,7 @@ public final class HostRegister {
         return reserved;
     }
 
-    /** Returns the subnets that a host has claimed last, or none if this agent has not seen them since its start. */
+    /** Returns the subnets that a host advertised last, or none if this agent has not seen them since it started. */
     synchronized List<Prefix> lastSubnets(NodeName name) {
         HostRecord host = records.get(name);
         return host == null ? List.of() : host.lastSubnets;

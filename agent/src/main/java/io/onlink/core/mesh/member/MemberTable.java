@@ -30,51 +30,58 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table decides which peers have routes. {@link PeerState} explains the states and the events that change them.
- * The table reports each change to the {@link HostRegister}, which decides whether a host without routes is expected.
+ * This class decides which peers this host routes to. {@link PeerState} explains the states of a peer and the events
+ * that change them. Each change is reported to the {@link HostRegister}, which decides whether a lost host is expected
+ * back.
  *
- * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
+ * <p>Only the route loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
 public final class MemberTable {
-    /** Stored peers are probed if gossip has not heard them this long after the start, plus 1 s per 1,000 peers. */
+    /**
+     * After a restart, this agent waits this long, plus 1 s per 1,000 peers, for gossip to hear the peers saved on
+     * disk. Then it probes those that gossip has not heard.
+     */
     static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** With fewer peers than this, the host never counts as isolated, because all its peers may really have died. */
+    /** With fewer peers than this, this host never counts as isolated, because all its peers may really have died. */
     static final int FEW = 3;
 
     /**
-     * These settings decide how long a silent peer keeps its routes.
+     * These settings decide how long this host keeps its routes to a peer whose agent gossip no longer hears.
      *
-     * @param hold how long a peer stays whose host answers on the underlay only
-     * @param holdLimitsTunnel whether {@code hold} limits hosts that answer through the tunnel too
-     * @param keepWhenIsolated whether peers stay while no other peer is heard
+     * @param hold how long the routes stay if the peer's host answers probes on the underlay only
+     * @param holdLimitsTunnel whether {@code hold} also applies to a host that answers through the tunnel
+     * @param keepWhenIsolated whether the routes stay while this host hears no peer at all
      * @param credible whether the mesh's rules accept an advertisement
      */
     public record Policy(
             Duration hold, boolean holdLimitsTunnel, boolean keepWhenIsolated, Predicate<Advertisement> credible) {}
 
-    /** The table asks the rest of the agent about a peer through this interface. */
+    /** {@link MemberTable} asks the rest of the agent about a peer through this interface. */
     public interface Evidence {
-        /** Returns whether only the tunnel leads to the peer, and no answer has come through the tunnel yet. */
+        /** Returns whether the peer can be probed only through its tunnel, and has never answered through it. */
         boolean isUntried(NodeName name);
 
-        /** Returns the peer with those of its subnets that have routes, or nothing if no subnet has a route. */
+        /** Returns the peer with only the subnets that this host routes to it, or nothing if there are none. */
         default Optional<Peer> accepted(NodeName name) {
             return Optional.empty();
         }
 
-        /** Returns how the peer's host can be probed after the loss of its routes, or nothing if there is no way. */
+        /** Returns how to probe the peer's host once the routes to it are removed, or nothing if there is no way. */
         default Optional<Absence> absence(NodeName name) {
             return Optional.empty();
         }
 
-        /** Returns whether an absent peer was removed, or may have only a deleted mesh key. */
+        /**
+         * Returns whether an answer to a probe must not restore the routes to a lost peer, because that peer may have
+         * been removed from the mesh, or may have only a deleted mesh key.
+         */
         default boolean mustNotReturn(Advertisement claim) {
             return false;
         }
     }
 
-    /** A change says that a peer has entered a state, or stays silent for another reason than before. */
+    /** A change says that a peer has entered another state, or stays {@code SILENT} for another reason than before. */
     public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
 
     private final Policy policy;
@@ -85,7 +92,7 @@ public final class MemberTable {
     private final HeldSubnets subnets;
     private final HostRegister register;
 
-    /** The map has the alive, silent and absent peers. It keeps gossip's order by name, which saves sorting. */
+    /** The map has the peers that are routed to or still probed. It keeps gossip's order by name, to save sorting. */
     private final Map<NodeName, PeerRecord> records = new LinkedHashMap<>();
 
     private final QuestionQueue<Silent> silent = new QuestionQueue<>();
@@ -111,7 +118,7 @@ public final class MemberTable {
         this.runs = new HeardRuns(policy.credible());
     }
 
-    /** Puts a peer into the state of its new record. */
+    /** Makes {@code next} the current record of its peer, and notes that peer's change of state. */
     private void enter(PeerRecord next, PeerState.Reason reason) {
         noteChange(next.name(), records.put(next.name(), next), next.state, reason);
         if (next instanceof Silent peer) {
@@ -124,7 +131,7 @@ public final class MemberTable {
         }
     }
 
-    /** Takes a peer out of the table. The register says whether that peer is gone or former. */
+    /** Deletes a peer's record. The peer becomes {@code GONE} if it is expected to return, and else {@code FORMER}. */
     private void drop(PeerRecord peer, PeerState.Reason reason) {
         PeerState state = register.expects(peer.name()) ? PeerState.GONE : PeerState.FORMER;
         noteChange(peer.name(), records.remove(peer.name()), state, reason);
@@ -143,8 +150,8 @@ public final class MemberTable {
     }
 
     /**
-     * Starts with the peers that the agent has stored before its restart. These peers keep their routes until gossip
-     * hears them or a liveness probe decides, and for {@code maxAge} at most if neither happens.
+     * Restores the peers that this agent saved before its restart. The routes to each peer stay until gossip hears it
+     * or a liveness probe shows whether it is alive, and for {@code maxAge} at most if neither happens.
      */
     public void restore(Collection<Advertisement> peers, Duration maxAge, long now) {
         cachedUntil = now + maxAge.toNanos();
@@ -211,12 +218,12 @@ public final class MemberTable {
         evidence.accepted(name).ifPresent(peer -> register.reserve(name, peer.subnets()));
     }
 
-    @SuppressWarnings("ReferenceEquality") // Gossip reports an unchanged claim as the same object.
+    @SuppressWarnings("ReferenceEquality") // Gossip reuses the object of an unchanged advertisement.
     private static boolean isSameObject(Advertisement one, Advertisement other) {
         return one == other;
     }
 
-    /** Ends the routes of an alive or silent peer. */
+    /** Stops routing to a peer. The peer must be one that this host routes to now. */
     private void endRoutes(PeerRecord peer, Cause cause, long now) {
         runs.forget(peer.claim);
         subnets.forgetSearch(peer.name());
@@ -233,7 +240,10 @@ public final class MemberTable {
         drop(peer, why);
     }
 
-    /** Makes a silent peer absent. Returns false if its host cannot be probed, or may have only a deleted key. */
+    /**
+     * Keeps probing a peer whose routes are being removed, by making it {@code ABSENT}. Returns false if too many peers
+     * are absent, or if this peer cannot be probed or may have only a deleted mesh key.
+     */
     private boolean beginAbsence(Silent peer, Departure why, long now) {
         if (absent.size() >= Absence.MAX_PEERS
                 || proofs.unprovenSince(peer.claim).isPresent()) {
@@ -266,7 +276,7 @@ public final class MemberTable {
         if (record instanceof Silent peer && peer.askedAt.isPresent()) {
             return answeredWhileSilent(peer, answer, now);
         }
-        // The loop has to remove the routes of an absent peer before they can return.
+        // A lost peer's answer counts only after the route loop has taken its departure and removed the routes to it.
         if (record instanceof Absent peer && !departures.containsKey(name)) {
             return answeredWhileAbsent(peer, answer, now);
         }
@@ -296,7 +306,7 @@ public final class MemberTable {
         return !peer.claim.attachment().lans().isEmpty();
     }
 
-    /** Returns a {@link Silence} if the peer keeps its routes after this answer, and otherwise a {@link Departure}. */
+    /** Returns a {@link Silence} if the routes to the peer stay after this probe result, else a {@link Departure}. */
     private PeerState.Reason judge(Silent peer, Reachability answer, long now) {
         Optional<Silence> found = closeQuestion(peer, answer);
         if (found.isEmpty() && !evidence.isUntried(peer.name())) {
@@ -315,20 +325,20 @@ public final class MemberTable {
         return silence;
     }
 
-    /** Ends the pending probe of the peer's host. Returns why the routes stay, or nothing if the host seems dead. */
+    /** Ends the pending probe of a peer. Returns why the routes to the peer stay, or nothing if its host seems dead. */
     private Optional<Silence> closeQuestion(Silent peer, Reachability answer) {
         boolean othersAnswer = lastAnswerAt.isPresent()
                 && !peer.name().equals(lastAnswerOf)
                 && lastAnswerAt.getAsLong() - peer.askedAt.orElseThrow() >= 0;
         peer.askedAt = OptionalLong.empty();
         Optional<Silence> found = Silence.after(answer, !keepsRoutesAlone() || othersAnswer);
-        // A probe that could not be sent does not slow the next probes while gossip hears some peers.
+        // Probes are rarer while this host is alone. A failure to send does not start that while gossip hears peers.
         alone = found.equals(Optional.of(Silence.ISOLATED))
                 && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         return found;
     }
 
-    /** Records whether the peer's host has answered, and starts or stops the peer's {@code hold}. */
+    /** Records whether the peer's host has answered, and starts or stops the timer that limits the routes to it. */
     private void noteSilence(Silent peer, Silence known, long now) {
         if (known == Silence.REACHABLE || known == Silence.UNDERLAY) {
             lastAnswerAt = OptionalLong.of(now);
@@ -374,7 +384,7 @@ public final class MemberTable {
         return peer.hasRouteForQuestion() != hadRoute;
     }
 
-    /** Stops probing an absent peer that can no longer return without its agent. Returns whether probing ended. */
+    /** Stops probing a lost peer if its time is up, it is barred, or its node IP is taken. Returns true if so. */
     private boolean endAbsenceIfDue(Absent peer, Set<Ipv4> takenNodeIps, long now) {
         if (now - peer.until >= 0) {
             drop(peer, Event.TIME_IS_UP);
@@ -386,7 +396,7 @@ public final class MemberTable {
         return !records.containsKey(peer.name());
     }
 
-    /** Drops the stored peers that have not answered since the start, and the absent peers that cannot return. */
+    /** Drops the peers restored from disk that have not answered in time, and lost peers no longer worth probing. */
     public void expire(long now) {
         register.takeEnded().forEach((name, cause) -> {
             departures.put(name, new Departure(cause, now));
@@ -403,7 +413,7 @@ public final class MemberTable {
         }
     }
 
-    /** Stops probing each absent peer whose subnet, or a part of it, now belongs to one of these peers. */
+    /** Stops probing each lost peer whose subnet, or a part of it, now belongs to one of the {@code owners}. */
     public void giveWayTo(List<Peer> owners) {
         if (absent.size() > 0) {
             OwnedSubnets owned = new OwnedSubnets(owners);
@@ -430,7 +440,7 @@ public final class MemberTable {
         return false;
     }
 
-    /** Ends the routes of the peer with this claim's name, if that peer has routes. */
+    /** Stops routing to the peer that is named in the advertisement {@code claim}, if this host routes to it. */
     void endRoutes(Advertisement claim, Cause cause, long now) {
         PeerRecord peer = routed(claim.name());
         if (peer != null) {
@@ -439,11 +449,11 @@ public final class MemberTable {
     }
 
     /**
-     * Returns the subnets that this agent must name to the hosts that are choosing a subnet.
+     * Returns the taken or reserved subnets that this agent must announce to hosts that are choosing a subnet.
      *
-     * @param routed the peers that have routes here
-     * @param promised the choosing hosts whose wanted subnets this agent has acknowledged
-     * @param told the subnets that this agent names already
+     * @param routed the peers that this host routes to
+     * @param promised the hosts whose choice of a subnet this agent has acknowledged
+     * @param told the subnets that this agent announces already
      */
     public List<Held> held(List<Peer> routed, List<Peer> promised, List<Held> told) {
         if (!runs.hasChooser()) {
@@ -456,27 +466,30 @@ public final class MemberTable {
                 told);
     }
 
-    /** Returns whether a choosing host wants a reserved subnet, or another subnet than it had before. */
+    /** Returns whether a host that is choosing a subnet wants another host's reserved one, or not its last one. */
     public boolean objectsTo(Advertisement chooser) {
         return subnets.objectsTo(chooser);
     }
 
-    /** Returns the silent peers whose hosts must be probed now. Each result must go to {@link #answered}. */
+    /** Returns the unheard, but still routed, peers that need a probe now. Pass each result to {@link #answered}. */
     public List<Advertisement> due(long now) {
         return silent.due(peer -> alone && peer.silence == Silence.ISOLATED, now);
     }
 
-    /** Returns the absent peers whose hosts must be probed now. The {@link #absentAddresses} need routes first. */
+    /** Returns the peers no longer routed to that need a probe now. Add routes to {@link #absentAddresses} first. */
     public List<Advertisement> dueAbsent(long now) {
         return absent.due(peer -> true, now);
     }
 
-    /** Returns the nanoseconds until the next liveness probe of a silent or absent peer. */
+    /** Returns the nanoseconds until the next liveness probe of any peer that gossip no longer hears. */
     public OptionalLong untilDue(long now) {
         return LongStream.concat(silent.waits(now), absent.waits(now)).min();
     }
 
-    /** Returns the nanoseconds until a cached peer expires, a silent peer loses its rank, or an absence ends. */
+    /**
+     * Returns the nanoseconds until the next of these timeouts: a peer restored from disk expires, the subnets of a
+     * peer that gossip no longer hears become free for a takeover, or the probing of a lost peer ends.
+     */
     public OptionalLong untilChange(long now) {
         LongStream ofSilent = silent.peers()
                 .flatMapToLong(peer -> LongStream.of(
@@ -489,8 +502,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns whether routes stay while no peer is heard. If all peers are short-lived, their silence is no sign of
-     * isolation, because an autoscaler may end them all at once.
+     * Returns whether this host keeps its routes while it hears no peer. If all peers are ephemeral, their silence is
+     * no sign that this host is isolated, because an autoscaler may end them all at once.
      */
     private boolean keepsRoutesAlone() {
         return policy.keepWhenIsolated()
@@ -504,8 +517,8 @@ public final class MemberTable {
     }
 
     /**
-     * Decides whether the routes that the agent has found at its start are removed after the deletion of a mesh key.
-     * Call it when {@link KeyProofs#GRACE} has passed, and gossip has reached no other host.
+     * Returns whether to remove the routes that this agent found in the kernel at startup, after a mesh key was
+     * deleted. Call it when {@link KeyProofs#GRACE} has passed, and gossip has reached no other host.
      *
      * @param hosts the number of hosts that those routes lead to
      */
@@ -517,7 +530,7 @@ public final class MemberTable {
         return !policy.keepWhenIsolated() || hosts < FEW;
     }
 
-    /** Gives the peers more time to show a remaining mesh key, because this agent was paused until now. */
+    /** Gives peers more time to prove a valid mesh key after a key's deletion, as this agent was paused until now. */
     public void interrupted(long now) {
         keyExpiry.interrupted(now);
     }
@@ -527,14 +540,14 @@ public final class MemberTable {
         return keyExpiry.keyMayBeWrong();
     }
 
-    /** Returns the changes of state since the last call, for the log. */
+    /** Returns the peers' changes of state since the last call, for the log. */
     public List<Change> changes() {
         List<Change> all = List.copyOf(changes);
         changes.clear();
         return all;
     }
 
-    /** Returns the hosts that have lost their routes, or are no longer expected back, since the last call. */
+    /** Returns the hosts that this host has stopped routing to, or stopped waiting for, since the last call. */
     public Map<NodeName, Departure> departures() {
         Map<NodeName, Departure> all = Map.copyOf(departures);
         departures.clear();
@@ -554,7 +567,7 @@ public final class MemberTable {
         return records.size() - absent.size();
     }
 
-    /** Returns the node IPs of absent peers that now belong to a peer with routes. */
+    /** Returns the node IPs of lost peers that now belong to another peer, which this host routes to. */
     private Set<Ipv4> takenNodeIps() {
         Set<Ipv4> ofAbsent = absent.peers().map(peer -> peer.claim.nodeIp()).collect(Collectors.toSet());
         return routed().map(peer -> peer.claim.nodeIp())
@@ -562,20 +575,21 @@ public final class MemberTable {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the advertisement of an alive or silent peer, and null for any other name. */
+    /** Returns the advertisement of the named peer if this host routes to that peer, and null otherwise. */
     public @Nullable Advertisement peer(NodeName name) {
         PeerRecord peer = routed(name);
         return peer == null ? null : peer.claim;
     }
 
-    /** Returns the advertisements of all alive and silent peers. */
+    /** Returns the advertisements of all peers that this host routes to. */
     public Collection<Advertisement> peers() {
         return routed().map(peer -> peer.claim).toList();
     }
 
     /**
-     * Returns all claims, also those that duplicate a name or break the mesh's rules. The claim of a peer that has been
-     * absent, or silent for {@code hold}, ranks last. So a live node can take over its subnet.
+     * Returns all advertisements, also those that duplicate a name or break the mesh's rules. A peer that gossip does
+     * not hear gets the lowest priority in subnet conflicts once {@link Policy#hold} has passed, or if the routes to it
+     * were removed for a while. So a live host can take over its subnet.
      */
     public List<Advertisement> claims(long now) {
         List<Advertisement> claims = new ArrayList<>(runs.others());
@@ -586,7 +600,7 @@ public final class MemberTable {
         return claims;
     }
 
-    /** Returns the claim with its rank among a LAN's gateways. A gateway that has not answered ranks last. */
+    /** Returns the advertisement with its priority among a LAN's gateways. A gateway that misses a probe ranks last. */
     public Advertisement advertised(Advertisement claim) {
         PeerRecord peer = routed(claim.name());
         if (peer == null || peer.claim.boot() != claim.boot()) {
@@ -595,7 +609,7 @@ public final class MemberTable {
         return peer instanceof Silent one && one.yieldsLans ? claim.ranked(claim.generation(), 0) : peer.claim;
     }
 
-    /** Returns the silent gateways whose LANs a standby should take, because their hosts have not answered in time. */
+    /** Returns the gateways that have not answered a probe in time, so that standby gateways should take their LANs. */
     public Set<NodeName> yielding() {
         return silent.peers()
                 .filter(peer -> peer.yieldsLans)
@@ -603,17 +617,17 @@ public final class MemberTable {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the silent peers, each with the reason why its routes stay. */
+    /** Returns the peers that gossip no longer hears but this host still routes to, each with the reason for that. */
     public Map<NodeName, Silence> silent() {
         return silent.peers().collect(Collectors.toMap(PeerRecord::name, peer -> peer.silence));
     }
 
-    /** Returns the last claims of the absent peers. */
+    /** Returns the last advertisements of the peers that this host no longer routes to, but still probes. */
     public List<Advertisement> absent() {
         return absent.peers().map(peer -> peer.claim).toList();
     }
 
-    /** Returns the absent peers that are probed through the tunnel, with only their tunnel addresses as subnets. */
+    /** Returns the lost peers that are probed through the tunnel, with only their tunnel addresses as subnets. */
     public List<Peer> absentAddresses() {
         return absent.peers()
                 .filter(Absent::hasRouteForQuestion)
@@ -626,7 +640,7 @@ public final class MemberTable {
         return routedCount() - silent.size();
     }
 
-    /** Counts the silent peers that keep their routes because this host may be isolated. */
+    /** Counts the unresponsive peers that this host still routes to, because this host itself may be isolated. */
     public int isolated() {
         return (int)
                 silent.peers().filter(peer -> peer.silence == Silence.ISOLATED).count();

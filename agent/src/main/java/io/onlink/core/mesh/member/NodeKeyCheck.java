@@ -28,24 +28,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This check filters gossip for the {@link MemberTable}, so that no member can speak for a known host that has a node
- * key. docs/internals/trust.md has the rules. Only the loop's thread uses this class. Times are nanoseconds of a
- * monotonic clock.
+ * This check filters gossip for the {@link MemberTable}, so that no member can impersonate a known host that has a node
+ * key (its own signing key). docs/internals/trust.md has the rules. A <em>claim</em> here is a host's advertisement.
+ * Only the route loop's thread uses this class. Times are nanoseconds of a monotonic clock.
  */
 public final class NodeKeyCheck {
-    /** This time passes between two requests to confirm the same claim. A confirmation takes a second or more. */
+    /** A host is asked at this interval to confirm a doubtful advertisement. A confirmation takes a second or more. */
     static final Duration RETRY = Duration.ofSeconds(2);
 
-    /** A claim is reported after it was refused for this long. Gossip has dropped a restarted agent by then. */
+    /** A refused advertisement is reported only after this time, in which gossip drops a restarted agent's old one. */
     static final Duration QUIET = Duration.ofSeconds(10);
 
     /** For this long after a key rotation, new hosts must prove the new key. Gossip drops old-key hosts by then. */
     static final Duration AFTER_ROTATION = Duration.ofMinutes(1);
 
-    /** One call of {@link #filter} verifies at most this many signatures. The other claims wait for a later call. */
+    /** One call of {@link #filter} verifies at most this many signatures. Further ones wait for a later call. */
     static final int MAX_SIGNATURES = 1000;
 
-    /** One call of {@link #filter} asks at most this many hosts to confirm their claims. */
+    /** One call of {@link #filter} asks at most this many hosts to confirm their advertisements. */
     static final int MAX_QUESTIONS = 20;
 
     private final MemberTable members;
@@ -53,7 +53,7 @@ public final class NodeKeyCheck {
     private final Exclusions exclusions;
     private final BiConsumer<Advertisement, Advertisement> confirm;
 
-    /** The map has the claims that are not accepted yet, by the boot ids of their agents. */
+    /** The map has the advertisements that are not accepted yet, by the boot ids of their agents. */
     private Map<Long, Doubt> doubts = Map.of();
 
     private IdentityHashMap<Advertisement, Boolean> signatures = new IdentityHashMap<>();
@@ -67,7 +67,7 @@ public final class NodeKeyCheck {
 
     private record Question(Advertisement claim, Advertisement known, Doubt doubt) {}
 
-    /** Creates the check. {@code confirm} gets a new claim and the known claim, and asks the host to confirm. */
+    /** {@code confirm} takes a new and a known advertisement, and asks the advertiser to confirm the new one. */
     public NodeKeyCheck(
             MemberTable members,
             ClaimPolicy rules,
@@ -80,10 +80,10 @@ public final class NodeKeyCheck {
     }
 
     /**
-     * Returns the authentic part of gossip's list of members. It also ends the routes of hosts that were removed, or
-     * left out of a key rotation.
+     * Returns the authentic part of gossip's list of members. It also stops routing to hosts that were removed from the
+     * mesh, or left out of a key rotation.
      *
-     * @param confirmed the claims that the agents at their addresses have confirmed since the last call
+     * @param confirmed the advertisements that were confirmed since the last call, each by the agent at its address
      */
     public MembershipSnapshot filter(MembershipSnapshot heard, Collection<Advertisement> confirmed, long now) {
         if (exclusions.hasNews()) {
@@ -137,27 +137,27 @@ public final class NodeKeyCheck {
         return left;
     }
 
-    /** Returns when {@link #filter} has to check the last list of members again, or nothing if no claim waits. */
+    /** Returns when {@link #filter} must run again, or nothing if no advertisement or removal is pending. */
     public OptionalLong dueAt(long now) {
         return exclusions.hasNews() ? OptionalLong.of(now) : dueAt;
     }
 
-    /** Returns the claims that this check has refused for at least {@link #QUIET}, each with the reason. */
+    /** Returns the advertisements that this check has refused for at least {@link #QUIET}, each with the reason. */
     public List<Rejection> rejections() {
         return rejections;
     }
 
-    /** Returns the hosts that get no routes until they prove the new mesh key, or {@link #AFTER_ROTATION} ends. */
+    /** Returns the hosts that are not routed to until they prove the new mesh key, or {@link #AFTER_ROTATION} ends. */
     public List<NodeName> unconfirmed() {
         return unconfirmed;
     }
 
-    /** A pass checks the claims in one list of members, and collects the results for {@link #filter}. */
+    /** A pass checks the advertisements in one list of members, and collects the results for {@link #filter}. */
     private final class Pass {
         final List<Advertisement> alive = new ArrayList<>();
         final List<Advertisement> winners = new ArrayList<>();
 
-        /** These known claims must stay in the result, because a weaker claim to the same name has passed. */
+        /** These known advertisements must stay in the filter's output to outrank a weaker one with the same name. */
         final Set<Advertisement> preferred = new HashSet<>();
 
         final List<Advertisement> removed = new ArrayList<>();
@@ -167,7 +167,7 @@ public final class NodeKeyCheck {
         final List<Rejection> rejected = new ArrayList<>();
         final Set<NodeName> waiting = new TreeSet<>();
 
-        /** Several claims have the same new name. The table picks one claim, and a later call checks the others. */
+        /** Several advertisements use the same new host name. One is picked now, and the others are checked later. */
         boolean undecided;
 
         private final MembershipSnapshot heard;
@@ -204,7 +204,7 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Restores known claims that a member has overwritten in gossip, so that no weaker claim wins. */
+        /** Restores known advertisements that a member has overwritten in gossip, so that no weaker rival wins. */
         void addPreferred() {
             if (!preferred.isEmpty()) {
                 Set<List<?>> passed = alive.stream()
@@ -216,7 +216,7 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Sends the requests to confirm claims, beginning with the claims that have waited longest. */
+        /** Asks hosts to confirm their doubtful advertisements, beginning with those that have waited longest. */
         void ask() {
             questions.sort(Comparator.comparingLong(question -> question.doubt.askAt - now));
             for (Question question : questions.subList(0, Math.min(questions.size(), MAX_QUESTIONS))) {
@@ -225,8 +225,8 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Returns whether the claims are equal. A claim without seniority counts as having the known seniority. */
-        @SuppressWarnings("ReferenceEquality") // Most claims are the table's own objects.
+        /** Returns whether both advertisements are equal, ignoring the seniority if that of {@code claim} is 0. */
+        @SuppressWarnings("ReferenceEquality") // An unchanged advertisement is usually the same object.
         private boolean isSame(Advertisement claim, Advertisement known) {
             return claim == known
                     || known.equals(
@@ -238,8 +238,10 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the claim may use its node IP. That address belongs to the node key that is known there, also
-         * across restarts of the agent. Any other claim has to take the address over.
+         * Returns whether the advertisement {@code claim} may use its node IP. A node IP belongs to the node key known
+         * at that address, also across agent restarts, so any other advertiser needs a confirmation from that address.
+         *
+         * @param named the known advertisement with the same host name, if any
          */
         private boolean mayUseAddress(Advertisement claim, @Nullable Advertisement named) {
             Advertisement known = named != null && named.nodeIp().equals(claim.nodeIp()) ? named : at(claim.nodeIp());
@@ -247,7 +249,7 @@ public final class NodeKeyCheck {
                 return true;
             }
             if (isEarlierRun(claim, known)) {
-                // The table prefers the later claim, but needs the earlier claim if the later agent leaves.
+                // The host's newer agent wins, but the older agent's advertisement is needed if the newer one leaves.
                 if (isHeard(known)) {
                     preferred.add(known);
                 }
@@ -265,7 +267,7 @@ public final class NodeKeyCheck {
                     && isSigned(claim);
         }
 
-        /** Returns whether the claim replaces the known host, which needs a confirmation from the host's address. */
+        /** Returns whether {@code claim} replaces the {@code known} advertisement; the advertiser must confirm it. */
         private boolean takeOver(Advertisement claim, Advertisement known) {
             boolean sameName = claim.name().equals(known.name());
             if (sameName && rules.namesKey(known) && !rules.namesKey(claim)) {
@@ -287,7 +289,7 @@ public final class NodeKeyCheck {
             return replaces;
         }
 
-        /** Returns whether the claim may use its name, which a known host at another address may hold. */
+        /** Returns whether {@code claim} may use its host name, which {@code known} may hold at another address. */
         private boolean mayUseName(Advertisement claim, @Nullable Advertisement known) {
             if (known == null
                     || known.nodeIp().equals(claim.nodeIp())
@@ -301,7 +303,7 @@ public final class NodeKeyCheck {
             if (isHeard(known)
                     && claim.boot() != known.boot()
                     && !known.subnets().isEmpty()) {
-                // Without its subnets and seniority, the claim cannot win, and is reported as a duplicate name.
+                // Stripped of subnets and seniority, the new advertisement loses, and is reported as a duplicate name.
                 alive.add(claim.withoutRights());
                 preferred.add(known);
             } else if (claim.key().equals(known.key()) && isSigned(claim)) {
@@ -313,8 +315,9 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the agent at the claim's address has confirmed the claim. If not, the claim is held back, and
-         * that agent is asked, unless a host behind shared NAT would replace a claim or be replaced.
+         * Returns whether the agent at the advertised address has confirmed the advertisement {@code claim}. If not,
+         * that advertisement is held back, and that agent is asked. If {@code claim} differs from {@code known}, and
+         * either host is behind a shared NAT address, {@code claim} is held back without asking.
          */
         private boolean confirmOrAsk(Advertisement claim, Advertisement known, String reason) {
             if (!claim.equals(known) && (claim.hasPlaceholder() || known.hasPlaceholder())) {
@@ -340,7 +343,7 @@ public final class NodeKeyCheck {
             return false;
         }
 
-        /** Holds a claim back. If that claim has overwritten the known claim in gossip, the known claim stays. */
+        /** Holds back the advertisement {@code claim}, and keeps {@code known} if gossip has overwritten it. */
         private Doubt doubt(Advertisement claim, @Nullable Advertisement known, String reason) {
             Doubt doubt = doubts.getOrDefault(claim.boot(), new Doubt(now, now));
             doubted.put(claim.boot(), doubt);
@@ -374,7 +377,7 @@ public final class NodeKeyCheck {
             return runs.contains(run.boot());
         }
 
-        /** Returns the known host with this node IP, or null. Among several hosts, the oldest claim wins. */
+        /** Returns the known host with this node IP, or null. Among several hosts, the most senior one is returned. */
         private @Nullable Advertisement at(Ipv4 nodeIp) {
             if (byAddress == null) {
                 byAddress = members.peers().stream()

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A record describes one peer in the {@link MemberTable}. Each state has its own subclass, with only the fields that
- * count in that state. Times are nanoseconds of a monotonic clock.
+ * A record describes one peer in the {@link MemberTable}. There is one subclass for each of the states alive, silent
+ * and absent, with only the fields that matter in that state. Times are nanoseconds of a monotonic clock.
  */
 abstract sealed class PeerRecord {
     final Advertisement claim;
@@ -23,7 +23,7 @@ abstract sealed class PeerRecord {
         return claim.name();
     }
 
-    /** Gossip hears the agent of an alive peer, so the table needs nothing but its claim. */
+    /** Gossip hears the agent of an alive peer, so its record needs nothing but the peer's advertisement. */
     static final class Alive extends PeerRecord {
         Alive(Advertisement claim) {
             super(claim, PeerState.ALIVE);
@@ -32,13 +32,13 @@ abstract sealed class PeerRecord {
 
     /** Gossip does not hear the agent of such a peer, so this agent probes the peer's kernel for a sign of life. */
     abstract static sealed class Unheard extends PeerRecord {
-        /** Gossip lost the peer's agent at this time. */
+        /** Gossip stopped hearing the peer's agent at this time. */
         final long silentSince;
 
-        /** The setting {@code hold} counts from this time. It is empty while that setting does not limit the peer. */
+        /** The time limit on routes to this unheard peer counts from this time. It is empty while no limit applies. */
         OptionalLong holdSince = OptionalLong.empty();
 
-        /** The peer's host has answered through the tunnel since gossip lost its agent. */
+        /** The peer's host has answered a probe through the tunnel since gossip stopped hearing its agent. */
         boolean reached;
 
         /** The peer's host is probed again at this time. */
@@ -58,28 +58,28 @@ abstract sealed class PeerRecord {
         /** Returns the host's rank among the hosts whose liveness probes are due. The lowest rank is probed first. */
         abstract long rank(long now);
 
-        /** Notes a probe, and returns the claim to probe. A claim without subnets is probed only on the underlay. */
+        /** Notes a probe, and returns its target. A target without subnets is probed only on the underlay. */
         abstract Advertisement ask(long turn, long now);
     }
 
-    /** A silent peer still has its routes. */
+    /** Gossip no longer hears the agent of a silent peer, but this host still routes to that peer. */
     static final class Silent extends Unheard {
-        /** The last answer of the peer's host gives the reason why the routes stay. */
+        /** The routes to the peer stay for this reason, which follows from the result of the last liveness probe. */
         Silence silence = Silence.ASKED;
 
         /** The peer's host was last known to answer at this time. */
         long answeredAt;
 
-        /** The liveness probe that has no result yet was sent at this time. */
+        /** The pending liveness probe was sent at this time. It is empty if no probe awaits a result. */
         OptionalLong askedAt = OptionalLong.empty();
 
-        /** The peer offers a LAN that a standby gateway should take, because its host has not answered in time. */
+        /** The peer is a LAN's gateway and has not answered a probe in time, so a standby gateway should take over. */
         boolean yieldsLans;
 
         /** This agent knows the peer only from its state directory, and has had no answer from it yet. */
         boolean cached;
 
-        /** The peer was without routes for a while, so another host may have taken its subnet. */
+        /** The routes to the peer were removed for a while, so another host may have taken its subnet. */
         private boolean wasAbsent;
 
         /** This is the serial number of the host's last probe. A host with 0 is probed before all others. */
@@ -90,7 +90,7 @@ abstract sealed class PeerRecord {
             answeredAt = now;
         }
 
-        /** Creates the record of an absent peer whose host has answered through the tunnel. */
+        /** Creates the record of a lost peer that is routed to again, because it has answered through the tunnel. */
         Silent(Absent before, long now) {
             super(before.claim, PeerState.SILENT, before.silentSince, now);
             silence = Silence.REACHABLE;
@@ -116,17 +116,17 @@ abstract sealed class PeerRecord {
             return claim;
         }
 
-        /** Returns whether a live node can take over the peer's subnets. */
+        /** Returns whether this unheard peer ranks last in subnet conflicts, so a live host can take its subnets. */
         boolean ranksLast(Duration hold, long now) {
             return wasAbsent || now - silentSince >= hold.toNanos();
         }
     }
 
-    /** An absent peer has lost its routes, and an answer through the tunnel brings them back. */
+    /** This host has removed its routes to an absent peer, and restores them if a probe through the tunnel succeeds. */
     static final class Absent extends Unheard {
         final Absence absence;
 
-        /** The liveness probes end at this time, and the peer then counts as gone. */
+        /** This agent stops probing the unreachable peer at this time. */
         final long until;
 
         /** A machine has answered at the peer's node IP since this time, but not through the tunnel. */
@@ -147,7 +147,7 @@ abstract sealed class PeerRecord {
             urgent = true;
         }
 
-        /** Returns whether the peer needs a route to its tunnel address, for a probe through the tunnel. */
+        /** Returns whether this host needs a route to the peer's tunnel address, to probe it through the tunnel. */
         boolean hasRouteForQuestion() {
             return reached || absence.keepsRoute() || onUnderlaySince.isPresent();
         }

@@ -50,15 +50,15 @@ public enum PeerState {
         return this == ALIVE || this == SILENT;
     }
 
-    /** A reason says why a peer enters a state. A {@link Departure} ends routes, and a {@link Silence} keeps them. */
+    /** A reason says why a peer enters a state. A {@link Departure} ends routes to it; a {@link Silence} keeps them. */
     public sealed interface Reason permits Departure, Silence, Event {}
 
-    /** These events change a peer's state without being a departure or the reason for a silence. */
+    /** These reasons for a peer's change of state are neither a {@link Departure} nor a {@link Silence}. */
     enum Event implements Reason {
         HEARD,
         TIME_IS_UP,
         MUST_NOT_RETURN,
-        /** Another host has the address or a subnet of an absent peer. */
+        /** Another host now has the address or a subnet of an unreachable peer that was still being probed. */
         DISPLACED
     }
 }

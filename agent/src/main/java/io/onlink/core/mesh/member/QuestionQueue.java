@@ -13,14 +13,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The queue has either the silent or the absent peers, and schedules the liveness probes of their hosts in turns and at
- * a limited rate. Times are nanoseconds of a monotonic clock.
+ * The queue schedules liveness probes of peers that gossip no longer hears, in turns and at a limited rate. One queue
+ * has the peers still routed to, and another has the rest. Times are nanoseconds of a monotonic clock.
  */
 final class QuestionQueue<P extends PeerRecord.Unheard> {
-    /** At most this many hosts are probed in a round. Each probe opens about 17 sockets, which delays gossip. */
+    /** At most this many hosts are probed per {@link #ROUND}. A probe opens about 17 sockets, which delays gossip. */
     static final int MAX_ASKED = 100;
 
-    /** A round has only this many probes if the hosts are absent, or if this host seems to be isolated. */
+    /** A round has only this many probes if their targets are no longer routed to, or if this host seems isolated. */
     static final int MAX_ASKED_ALONE = 3;
 
     static final Duration ROUND = Duration.ofMillis(625);
@@ -28,7 +28,7 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
     /** The probes so far have used up the rate limit until this time, which may be up to one round ahead. */
     private OptionalLong usedUntil = OptionalLong.empty();
 
-    /** Some probes are due, and wait for the rate limit. */
+    /** This is true while some liveness probes are due, but are delayed by the rate limit. */
     private boolean waiting;
 
     private final Set<P> peers = new LinkedHashSet<>();
@@ -50,7 +50,7 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
         return peers.size();
     }
 
-    /** Returns the hosts to probe now. {@code alone} selects the hosts that count against the lower rate limit. */
+    /** Returns the hosts to probe now. For hosts that match {@code alone}, the limit is {@link #MAX_ASKED_ALONE}. */
     List<Advertisement> due(Predicate<P> alone, long now) {
         List<P> due = peers().filter(peer -> dueAt(peer) - now <= 0)
                 .sorted(Comparator.comparingLong(peer -> peer.rank(now)))

@@ -11,17 +11,19 @@ import java.util.stream.Stream;
 /** The {@link HostRegister} keeps its records in these four state files. Each parameter has the name of its file. */
 public record RegisterFiles(
         Stored<KnownNode> nodes, Stored<FormerHost> former, Stored<Reserved> reserved, Stored<DeadHost> dead) {
-    /** A register with these files starts empty, and stores nothing. */
+    /** A {@link HostRegister} that gets this value starts empty, and writes nothing to disk. */
     public static final RegisterFiles NONE =
             new RegisterFiles(Stored.nowhere(), Stored.nowhere(), Stored.nowhere(), Stored.nowhere());
 
     /**
-     * Joins the lines of the files to records. The files are written one by one, so they can disagree after a crash.
-     * The file {@code nodes} then says which hosts are expected, unless a host was removed.
+     * Reads the four state files, and merges their lines into one record for each host. The files are written one by
+     * one, so they can disagree after a crash. The file {@code nodes} then decides which hosts still belong to the
+     * mesh, except for the hosts that match {@code removed}.
      */
     Map<NodeName, HostRecord> read(Predicate<KnownNode> removed) {
         Map<NodeName, HostRecord> records = new LinkedHashMap<>();
-        // The lines are in the order of the losses, and all stored losses precede those of this start.
+        // The file lists hosts in the order in which they were lost. Negative numbers sort them before all hosts that
+        // are lost while this agent runs.
         long number = Long.MIN_VALUE;
         for (FormerHost line : former.last()) {
             HostRecord host = new HostRecord(line.node());

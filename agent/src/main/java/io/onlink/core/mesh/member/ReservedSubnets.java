@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * These are the subnets that the {@link HostRegister} reserves at one moment, for hosts that are gone or have booted
- * and ask for their subnets again. A new host takes such a subnet only if no other subnet is free.
+ * This snapshot lists the subnets that the {@link HostRegister} reserves for their last owners: hosts that are
+ * unreachable, or that have rebooted and ask for their subnets again. A new host takes such a subnet only if no other
+ * subnet is free.
  */
 public record ReservedSubnets(List<Reserved> oldestFirst) {
     /** A reservation has one subnet, and the name and the last node IP of its host. */
@@ -37,7 +38,10 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
         oldestFirst = List.copyOf(oldestFirst);
     }
 
-    /** Adds the subnets of the peers that this host had before its boot, because those peers may be booting too. */
+    /**
+     * Returns a copy that also reserves the subnets of the peers that this host had before its reboot, because those
+     * peers may be rebooting too. Ephemeral peers get no reservation.
+     */
     public ReservedSubnets with(List<Advertisement> cachedPeers) {
         Set<Reserved> all = new LinkedHashSet<>(oldestFirst);
         cachedPeers.stream()
@@ -48,8 +52,9 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
     }
 
     /**
-     * Returns the subnets that a choosing host should avoid, and its own subnets. A lasting host need not avoid the
-     * subnet of the host whose address it has, because it has replaced that host.
+     * Returns the reservations that matter to {@code chooser}, a host that is choosing its subnet: its own, and those
+     * that it should avoid. Unless the chooser is ephemeral, the result omits the reservations of another host with the
+     * same node IP, because the chooser has replaced that host.
      */
     public List<Held> heldFor(Advertisement chooser) {
         List<Held> held = new ArrayList<>();

@@ -31,7 +31,10 @@ public final class Coordinator {
     /** On average, this many members tell a joining host which hosts were removed or forgotten. */
     private static final int WITNESSES = 8;
 
-    /** Messages to a joining host are repeated for this long, because that host does not know the sender at once. */
+    /**
+     * Messages to a joining host are repeated for this long, because that host ignores senders that it has not learned
+     * yet.
+     */
     private static final Duration SPREAD = Duration.ofSeconds(10);
 
     private static final String STEPS =
@@ -44,13 +47,19 @@ public final class Coordinator {
     private final Parts parts;
     private final RandomGenerator random;
 
-    /** These boot ids belong to removed hosts that this agent has already considered telling of their removal. */
+    /**
+     * This set has the boot ids (ids of agent runs) of the removed hosts that this agent has already notified of their
+     * removal, or has skipped at random. They are not notified again.
+     */
     private Set<Long> told = Set.of();
 
-    /** All commands share these parts. {@code seconds} gives the time since 1970, which is only displayed. */
+    /** All commands of the coordinator use these objects. {@code seconds} gives the Unix time, only for display. */
     public record Parts(Self self, KeyStore store, Hosts hosts, Recipient own, Orders orders, LongSupplier seconds) {}
 
-    /** After a removal, the mesh key is kept, rotated, or rotated even if some hosts cannot take part. */
+    /**
+     * After a host's removal, the mesh key is kept (KEEP), rotated (ROTATE), or rotated even if some hosts cannot take
+     * part (FORCE).
+     */
     public enum Then {
         KEEP,
         ROTATE,
@@ -82,7 +91,9 @@ public final class Coordinator {
         return hosts.stream().filter(host -> host.obstacle().isEmpty()).toList();
     }
 
-    /** Plans a key rotation, and leaves the plan in {@code out} for {@link #rotate}, unless it is refused. */
+    /**
+     * Plans a rotation of the mesh key. Writes to {@code out} either a plan for {@link #rotate}, or why none exists.
+     */
     public void plan(boolean force, Transcript out) {
         if (!parts.store.keyring().secret()) {
             out.fail("this mesh has no key, because 'insecure' is set");
@@ -93,7 +104,10 @@ public final class Coordinator {
         }
     }
 
-    /** Rotates the key by the plan in {@code planned}. {@code approval} is the authority's signature, or "-". */
+    /**
+     * Rotates the mesh key by the plan that an earlier command has left in {@code planned}, and reports to {@code out}.
+     * {@code approval} is the signature of the mesh's authority key, or "-" if there is none.
+     */
     public void rotate(Transcript planned, String approval, Transcript out) {
         planned.takePlan()
                 .ifPresentOrElse(
@@ -102,12 +116,15 @@ public final class Coordinator {
                         () -> out.fail("the agent no longer has the plan; run the command again"));
     }
 
-    /** Lists the hosts that are gone, and leaves the list in {@code out} for {@link #forget}. */
+    /** Writes the hosts that are lost but have not left the mesh to {@code out}, where {@link #forget} finds them. */
     public void listGone(Transcript out) {
         new Forget(parts, out).list();
     }
 
-    /** Forgets the hosts that {@code listed} names. {@code approval} is the authority's signature, or "-". */
+    /**
+     * Makes all members forget the lost hosts that {@link #listGone} has written to {@code listed}, and reports to
+     * {@code out}. {@code approval} is the signature of the mesh's authority key, or "-" if there is none.
+     */
     public void forget(Transcript listed, String approval, Transcript out) {
         listed.forgetting()
                 .ifPresentOrElse(
@@ -115,7 +132,7 @@ public final class Coordinator {
                         () -> out.fail("the agent no longer has the list; run the command again"));
     }
 
-    /** Writes to {@code out} the statement that the authority must sign for the removal of this host. */
+    /** Writes to {@code out} the text that the mesh's authority key must sign to approve removing the named host. */
     public void describe(NodeName name, Transcript out) {
         target(name, out).ifPresent(host -> out.propose(Removal.statement(host.node())));
     }
@@ -137,7 +154,9 @@ public final class Coordinator {
         return found;
     }
 
-    /** Looks for a host among the members, the refused hosts, the former hosts and the removals, in that order. */
+    /**
+     * Looks for a host among the members, the rejected hosts, the former members and the removed hosts, in that order.
+     */
     private Optional<Host> findAnywhere(NodeName name) {
         Optional<Host> member = parts.hosts.find(name);
         if (member.isPresent()) {
@@ -158,14 +177,18 @@ public final class Coordinator {
                 .map(removal -> new Host(removal.node(), Host.State.SILENT, 0));
     }
 
-    /** Removes a host on all members. Unless the mesh key stays, {@code out} gets a plan for {@link #rotate}. */
+    /**
+     * Makes all members remove the named host from the mesh. If {@code then} asks for a new mesh key, {@code out} also
+     * gets a plan for {@link #rotate}.
+     */
     public void remove(NodeName name, String approval, Then then, Transcript out) {
         Optional<Host> found = target(name, out);
         if (found.isEmpty()) {
             return;
         }
         Host target = found.get();
-        // The list of members is fixed now, because a host that appears later may be the removed host.
+        // The members are listed before the removal, because a host that joins later may be the removed host under
+        // another name, and must not get a new mesh key.
         List<Host> others = parts.hosts.all().stream()
                 .filter(host -> !host.name().equals(name))
                 .toList();
@@ -195,8 +218,8 @@ public final class Coordinator {
     }
 
     /**
-     * Tells all members of a removal that the authority has made from its own list of grants. Afterwards, {@link
-     * #remove} knows the host's name.
+     * Tells all members to remove a host whose grant (its signed permission to join) the mesh's authority has revoked.
+     * Afterwards, {@link #remove} accepts that host's name, even if this agent has never seen the host.
      */
     public void revoke(Removal removal, Transcript out) {
         if (removal.node().name().equals(parts.self.name())) {
@@ -233,9 +256,10 @@ public final class Coordinator {
     }
 
     /**
-     * Tells hosts that have joined or returned which hosts were removed or forgotten. Call it after each pass.
+     * Tells hosts that have joined or returned which hosts were removed or forgotten. Call it after each route
+     * reconciliation.
      *
-     * @param alive all claims that gossip hears
+     * @param alive the advertisements of all hosts that are alive according to gossip
      */
     public void spread(List<Advertisement> alive, int meshSize) {
         parts.hosts.hear(alive);
@@ -252,7 +276,10 @@ public final class Coordinator {
         }
     }
 
-    /** Sends the list of removals to the hosts that have arrived, and to removed hosts that gossip still hears. */
+    /**
+     * Sends the list of removed hosts to the hosts that have just joined or returned, and to removed hosts that still
+     * gossip. In a large mesh, this host picks only a random share of them.
+     */
     private void spreadRemovals(List<Host> arrived, int meshSize) {
         List<Removal> removals = parts.hosts.exclusions.removals();
         if (removals.isEmpty()) {

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** This class implements {@code onlink forget}: it finds the gone hosts, and makes all members drop them. */
+/**
+ * This class implements {@code onlink forget}: it finds the hosts that are lost but have not left the mesh, and makes
+ * all members stop waiting for them.
+ */
 final class Forget {
     private final Coordinator.Parts parts;
     private final Transcript out;
@@ -26,8 +29,8 @@ final class Forget {
     }
 
     /**
-     * Finds the hosts that are gone, and proposes to forget them. The members are asked too, because hosts may have
-     * died before this host joined.
+     * Finds the hosts that are lost but have not left the mesh, and proposes to the user to forget them. The other
+     * members are asked for such hosts too, because some may have been lost before this host joined.
      */
     void list() {
         List<Host> asked = members().filter(host -> host.obstacle().isEmpty()).toList();
@@ -38,7 +41,7 @@ final class Forget {
         parts.orders().send(asked, host -> question, Planning.PATIENCE, this::propose);
     }
 
-    /** Returns this host and the hosts that have routes. */
+    /** Returns this host and the other members of the mesh, except for the members that are lost. */
     private Stream<Host> members() {
         return Stream.concat(
                 Stream.of(parts.self().host()), parts.hosts().all().stream().filter(host -> !host.isGone()));

@@ -9,14 +9,17 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * This class keeps the results of the latest {@code onlink forget} commands. Hosts that return get these results, so
- * that they do not bring the forgotten names back.
+ * This class stores which lost hosts the latest {@code onlink forget} commands have dropped from the mesh. A member
+ * that was offline gets these lists when it returns, so that it does not reintroduce the dropped hosts.
  */
 public final class Forgettings {
     /** At most this many {@code forget} commands are kept, and passed to a host that joins or returns. */
     static final int MAX_RUNS = 64;
 
-    /** The commands before the latest have at most this many names in total, because each joining host gets them. */
+    /**
+     * The stored {@code forget} commands, apart from the latest, list at most this many host names in total, because
+     * they are all sent to each joining host.
+     */
     static final int MAX_OLDER_NAMES = 1024;
 
     private static final Comparator<Forgetting> LATEST_FIRST = Comparator.comparingLong(Forgetting::number)
@@ -43,7 +46,10 @@ public final class Forgettings {
         return runs.isEmpty() ? 1 : Math.min(runs.first().number() + 1, Forgetting.MAX_NUMBER);
     }
 
-    /** Stores a {@code forget} command. Returns false if it is too old to keep, and so may have been applied. */
+    /**
+     * Stores a {@code forget} command. Returns false if the command is too old to keep. The caller must then skip it,
+     * because this host may have applied it before.
+     */
     boolean add(Forgetting run) {
         runs.add(run);
         while (runs.size() > MAX_RUNS

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** This class presents the hosts of the {@link HostRegister} to key rotation and removal. It decides nothing. */
+/** This class gives the code for key rotation and host removal a view of the hosts in the {@link HostRegister}. */
 public final class Hosts {
     final HostRegister register;
     final Exclusions exclusions;
@@ -29,12 +29,15 @@ public final class Hosts {
         this.exclusions = exclusions;
     }
 
-    /** Sets all claims that gossip hears, including the claims that the loop has refused. */
+    /** Stores the advertisements of all hosts that gossip reports as alive, even those that this agent has rejected. */
     void hear(List<Advertisement> alive) {
         heard = alive;
     }
 
-    /** Returns the former hosts that went without a leave and may have the present key. The latest loss is last. */
+    /**
+     * Returns the former members that vanished without announcing it, and may still have the current mesh key. The host
+     * that was lost last comes last.
+     */
     List<FormerHost> lostWithKey() {
         return register.former().stream()
                 .filter(host -> host.lostAt() != 0 && !exclusions.isRemoved(host.node()))
@@ -55,7 +58,7 @@ public final class Hosts {
         return claim != null && !claim.features().contains(Feature.FORGETS);
     }
 
-    /** Returns the host that has this name in the mesh, even if that host is gone. */
+    /** Returns the member of the mesh that has this name, even if that member is unreachable. */
     Optional<Host> find(NodeName name) {
         return register.member(name).map(Hosts::host);
     }
@@ -69,7 +72,7 @@ public final class Hosts {
         return new Host(entry.node(), chooses ? Host.State.CHOOSING : Host.State.ALIVE, claim.boot());
     }
 
-    /** Returns the hosts that have routes or are expected back, sorted by name. */
+    /** Returns the peers that this host routes to, and the lost hosts that are expected back, sorted by name. */
     List<Host> all() {
         return register.members().stream()
                 .map(Hosts::host)
@@ -77,7 +80,7 @@ public final class Hosts {
                 .toList();
     }
 
-    /** Returns the hosts that gossip hears, but whose claims the loop has refused. */
+    /** Returns the hosts that are alive according to gossip, but whose advertisements this agent has rejected. */
     List<Host> refused() {
         Map<NodeName, Host> hosts = new LinkedHashMap<>();
         heard.stream()
@@ -86,7 +89,7 @@ public final class Hosts {
         return List.copyOf(hosts.values());
     }
 
-    /** Returns the removed hosts whose agents gossip still hears. */
+    /** Returns the hosts that were removed from the mesh, but whose agents still take part in gossip. */
     List<Host> removed() {
         return exclusions.heard().stream()
                 .map(run -> new Host(KnownNode.of(run, 0), Host.State.REMOVED, run.boot()))

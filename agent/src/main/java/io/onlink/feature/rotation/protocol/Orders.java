@@ -31,10 +31,16 @@ public final class Orders {
     /** A request is sent again if its host has not answered with a receipt within this time. */
     private static final Duration REPEAT = Duration.ofMillis(500);
 
-    /** This many requests go out in each tick, or 2,500 a second. Their receipts have to be verified as fast. */
+    /**
+     * At most this many requests are sent in each timer tick, which makes 2,500 a second. The rate is limited because
+     * the signature of each reply has to be verified.
+     */
     private static final int PER_TICK = 50;
 
-    /** An outage may go unnoticed for this long. Gossip detects any longer outage, and then also the return. */
+    /**
+     * A host can be unreachable for this long without gossip noticing, so requests to all members are repeated for this
+     * long. Gossip detects any longer outage, and then also the host's return.
+     */
     private static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
 
     private final Self self;
@@ -59,10 +65,10 @@ public final class Orders {
     }
 
     /**
-     * Sends each host its signed order. If this host is among the receivers, it carries out the order first. If this
-     * host refuses, no other host gets the order.
+     * Sends each host its order (a signed request). If this host is among the receivers, it carries out the order
+     * first. If this host refuses, no other host gets the order.
      *
-     * @param patience how long each host has for its receipt
+     * @param patience how long each host has to answer with a receipt
      * @param done gets the receipts that have arrived, by sender
      */
     void send(
@@ -84,8 +90,9 @@ public final class Orders {
     }
 
     /**
-     * Sends an order that every member must get, and passes the prompt receipts to {@code done}. The order is then
-     * repeated for the other members, because their outage may be too short for gossip to notice.
+     * Sends an order (a signed request) that every member must get, and passes the receipts that arrive in time to
+     * {@code done}. The order is then repeated for the members that have not answered, because their outage may be too
+     * short for gossip to notice.
      */
     void announce(List<Host> to, Signed order, Consumer<Map<NodeName, Receipt>> done) {
         send(to, host -> order, Planning.PATIENCE, receipts -> {
@@ -99,7 +106,10 @@ public final class Orders {
         });
     }
 
-    /** Accepts a host's receipt, if it is signed with the node key that the host had when the sending began. */
+    /**
+     * Accepts a host's reply (a receipt) to a pending request. The reply must be signed with the key that the host had
+     * when the request was first sent.
+     */
     public void receive(byte[] frame) {
         Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
         Receipt receipt = OrderCodec.parse(Receipt.parser(), signed.getBody().toByteArray())
@@ -119,7 +129,10 @@ public final class Orders {
         }
     }
 
-    /** A letter is the signed request to one host, whose receipt must repeat the hash. Letters share long bodies. */
+    /**
+     * A letter is the signed request to one host, with the hash that the host's reply must quote. Letters with the same
+     * request share one copy of it, because a request can be long.
+     */
     private record Letter(Host to, Signed order, ByteString hash) {}
 
     /** A delivery tracks the requests and the receipts of one call of {@link #send}. */
@@ -129,7 +142,10 @@ public final class Orders {
 
         final Map<NodeName, Receipt> receipts = new HashMap<>();
 
-        /** Receipts have listed these hosts. Each is kept once, because thousands of receipts may list it. */
+        /**
+         * This set has the hosts that the replies report as possibly unknown to this host. Each name is kept once,
+         * because thousands of replies may list it.
+         */
         private final Set<NodeName> others = new HashSet<>();
 
         private final Function<Host, Signed> order;
@@ -161,7 +177,9 @@ public final class Orders {
             return host.equals(self.host()) || round.awaits(host);
         }
 
-        /** Keeps a short copy of the receipt, which lists only the hosts that no earlier receipt has listed. */
+        /**
+         * Stores a host's reply. To save memory, its list of other hosts keeps only names that no earlier reply had.
+         */
         void take(Host sender, Receipt receipt) {
             open.remove(sender.name());
             round.answered(sender);
@@ -197,7 +215,10 @@ public final class Orders {
             done.accept(receipts);
         }
 
-        /** Sends the request once. The boot id is looked up each time, because the agent may have restarted. */
+        /**
+         * Sends the request once. It is addressed by boot id, which is looked up for each attempt, because the
+         * receiver's agent gets a new boot id when it restarts.
+         */
         private void transmit(Host to, Attempt attempt) {
             Host latest = hosts.find(to.name()).orElse(to);
             boolean sameKey = latest.node().key().equals(to.node().key());

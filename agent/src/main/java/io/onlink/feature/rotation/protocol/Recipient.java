@@ -48,14 +48,20 @@ public final class Recipient {
     /** This key pair decrypts the new mesh key of the current rotation. It is null when no such key is awaited. */
     private @Nullable KeyBox box;
 
-    /** This host knew these hosts when it began to encrypt with the new key, in the rotation's step USE. */
+    /**
+     * This set has the members that this host knew when it began to encrypt with the new mesh key of a rotation. When
+     * the old key is retired, these members are trusted to have the new key.
+     */
     private @Nullable Set<NodeName> vouched;
 
-    /** The listener learns which changes this host has made, and which host has ordered them. */
+    /** The listener is told of each change of mesh keys and each host removal, and of the host that has ordered it. */
     public interface Listener {
         void keysChanged(String what, NodeName by);
 
-        /** Reports the removal of a host. The agent's loop then has to apply the {@link Exclusions}. */
+        /**
+         * Reports that the host {@code by} has removed a host from the mesh. The listener must then make the route loop
+         * apply that removal.
+         */
         void removed(Removal removal, NodeName by);
     }
 
@@ -70,7 +76,7 @@ public final class Recipient {
         }
     }
 
-    /** This host has last taken this step, from 1 to 4, in the key rotation that the ballot identifies. */
+    /** This record has the last step (1 to 4) that this host has taken in a key rotation, and that rotation's id. */
     private record Taken(int step, Ballot ballot) {
         static Optional<Taken> parse(String line) {
             return line.matches("[1-4] .*")
@@ -95,7 +101,7 @@ public final class Recipient {
 
     /**
      * Carries out a signed request, and returns the signed receipt. A request is ignored unless a peer or this host has
-     * signed it. A mere query is also ignored if it exceeds the rate limit.
+     * signed it. A request that only asks for information is also ignored if it exceeds the rate limit.
      */
     public Optional<byte[]> handle(byte[] frame) {
         Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
@@ -141,7 +147,10 @@ public final class Recipient {
         return name.equals(self.name()) ? Optional.of(self.host()) : hosts.find(name);
     }
 
-    /** Returns the rotation that this host has promised to follow, until that rotation's old mesh key is gone. */
+    /**
+     * Returns the id (ballot) of the key rotation that this host has agreed to take part in. The result is empty once
+     * the mesh key that this rotation replaces has been deleted.
+     */
     Optional<Ballot> promised() {
         return Taken.parse(store.stored().rotation()).map(Taken::ballot).filter(this::isCurrent);
     }
@@ -151,8 +160,8 @@ public final class Recipient {
     }
 
     /**
-     * Returns the known hosts that the coordinator may have missed. If exactly the order's recipients are heard here,
-     * which is usual, only the silent hosts are listed.
+     * Returns the hosts that this host knows, and that the sender of the request may have missed. Usually the request's
+     * recipients are exactly the hosts that gossip reports as alive here; then only unreachable hosts are listed.
      */
     private List<NodeName> others(Order order) {
         if (order.getRecipients().isEmpty()) {
@@ -240,7 +249,8 @@ public final class Recipient {
         } else if (done == 0 && !self.isApproved(order.getBallot(), order.getApproval())) {
             throw new Refusal("it needs the signature of its authority", false);
         } else if (next.step <= done) {
-            // The step is done already. The coordinator repeats it because the receipt was lost.
+            // This host has already done this step of the key rotation. The sender repeats its request because this
+            // host's reply was lost.
             if (order.getStep() != Step.PROMISE) {
                 var unused = newKey(order);
             }

@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * One member misses the announcement that a node leaves, and also all early corrections. The other members never
- * declare the uninformed member dead.
+ * In this test, one member misses the gossip message that another node has left the mesh, and every repetition for 15
+ * seconds. It stays a live member meanwhile, and must still learn of the leave afterwards.
  */
 class RepeatedLeaveTest {
     private final Mesh mesh = new Mesh(7).connected(5);

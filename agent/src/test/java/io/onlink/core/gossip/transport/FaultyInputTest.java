@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FaultyInputTest {
-    /** The short message travels in a UDP datagram, and the long message over a TCP connection. */
+    /** The message of 100 bytes travels in a UDP datagram, and the message of 5000 bytes over a TCP connection. */
     @ParameterizedTest
     @ValueSource(ints = {100, 5000})
     void faultDropsOnlyThatMessage(int length) throws MembershipException {

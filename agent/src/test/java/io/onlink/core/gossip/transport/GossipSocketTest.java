@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class GossipSocketTest {
-    /** Four datagrams wait in the socket. The process pauses for a minute while it handles the second datagram. */
+    /**
+     * The backlog is the time spent on reading queued datagrams without a break. Four datagrams are queued, and each
+     * takes 30 ms, except that the process pauses for a minute during the second. That pause counts as only 200 ms.
+     */
     @Test
     void backlogAddsUpTheTimesOfAQueueButNotAPause() throws Exception {
         MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -47,7 +50,7 @@ class GossipSocketTest {
         }
     }
 
-    /** Fifty datagrams wait, and each takes 100 ms to handle. The last datagram would be answered after 5 s. */
+    /** Fifty datagrams wait in the socket, and each takes 100 ms to handle. After 2 s, the remaining 30 are dropped. */
     @Test
     void queueThatStandsForTwoSecondsIsDropped() throws Exception {
         MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 /** This test checks how soon a node repeats an unanswered HELLO, the first packet of the handshake. */
 @Timeout(300)
 class HandshakeRetryTest {
-    /** A node sends this many HELLO packets at short intervals, and then one HELLO per second. */
+    /** A node sends an unanswered HELLO (the first handshake packet) this many times quickly, then once a second. */
     private static final int FAST_HELLOS = 5;
 
     private final int port = Node.freePort();
@@ -39,8 +39,8 @@ class HandshakeRetryTest {
     }
 
     /**
-     * Returns the milliseconds from the first to the third HELLO for a silent peer. Meanwhile, an older handshake with
-     * another peer has slowed to one HELLO per second.
+     * Returns the milliseconds between the first and the third handshake packet (HELLO) to a peer that never answers.
+     * Meanwhile, an older unanswered handshake with another peer has slowed to one HELLO per second.
      */
     private long measure() throws Exception {
         Transport one = new Transport(Node.settings(Node.claim(1, 101, 1, port)), new GossipStats(), frame -> {});
@@ -59,7 +59,7 @@ class HandshakeRetryTest {
         }
     }
 
-    /** The test repeats the measurement, because a busy machine may delay a single measurement. */
+    /** The test measures the handshake's retry time until it is below 900 ms, as a busy machine may delay one run. */
     @Test
     void slowHandshakeDoesNotDelayAnother() throws Exception {
         Awaitility.await().pollInSameThread().until(this::measure, millis -> millis < 900);

@@ -106,7 +106,7 @@ class HostReachabilityTest {
         }
 
         /**
-         * Closes the listener. The kernel then refuses each SYN with a reset, which counts as an answer of the host.
+         * Closes the listener. The kernel then answers each SYN with a reset, which shows a prober that the host is up.
          */
         void shut() throws IOException {
             socket.close();
@@ -127,7 +127,10 @@ class HostReachabilityTest {
                 .isEqualTo(Answer.ACCEPTED_OR_REFUSED);
     }
 
-    /** A paused process accepts no connections, and its accept queue is limited. Probes must not fill the queue. */
+    /**
+     * A paused agent accepts no connections, and its accept queue is limited. The TCP connections that test whether its
+     * host is up must not fill that queue, or the host would stop answering.
+     */
     @Test
     void pausedAgentsHostAlwaysAnswers() throws IOException {
         InetSocketAddress any = Sockets.address(Ipv4.parse("127.0.0.1"), 0);
@@ -139,7 +142,10 @@ class HostReachabilityTest {
         }
     }
 
-    /** If tcp_syn_retries is 1, the kernel reports a timeout while the probe still waits for the host. */
+    /**
+     * If tcp_syn_retries is 1, connect() times out before the agent's own deadline for a reachability probe. That error
+     * must count as no answer from the probed host.
+     */
     @Test
     void kernelTimeoutIsSilence() {
         ChannelFactory<NioSocketChannel> givenUp = () -> new NioSocketChannel() {
@@ -172,8 +178,8 @@ class HostReachabilityTest {
     }
 
     /**
-     * A missing local route and a router's ICMP error fail a connection attempt with the same error, but only the ICMP
-     * error counts as silence. A router limits how many ICMP errors it sends per second.
+     * A missing local route and a router's ICMP error make connect() fail in the same way. The first must count as
+     * "probe not sent", and the second as "host does not answer". A router limits its ICMP errors per second.
      */
     @Test
     @Tag("netns")

@@ -34,7 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** These tests confront members with invalid packets, foreign keys and unusable addresses. */
+/** These tests check how mesh members handle invalid packets, unknown keys, and addresses that they cannot bind. */
 class HostileMembershipTest extends LoopbackMesh {
     @Test
     void garbageIsCountedAndIgnored() throws Exception {
@@ -62,7 +62,7 @@ class HostileMembershipTest extends LoopbackMesh {
         eventually().untilAsserted(() -> assertThat(late.names()).containsExactly("n1", "n2", "n3"));
     }
 
-    /** Returns random bytes. If {@code i} is odd, the bytes start with a packet header that names the mesh key. */
+    /** Returns random bytes. If {@code i} is odd, they start with a gossip header that has the id of the mesh's key. */
     private static byte[] junk(Random random, int i) {
         byte[] junk = new byte[50 + random.nextInt(300)];
         random.nextBytes(junk);
@@ -130,7 +130,10 @@ class HostileMembershipTest extends LoopbackMesh {
                         .containsKey("127.0.1.3"));
     }
 
-    /** Under systemd, a change of the key restarts the agent. The new process has never had a session with the seed. */
+    /**
+     * Under systemd, changing the mesh's key restarts the agent. The new process must report a seed (bootstrap peer)
+     * that still uses the old key, although it has never had a session with that seed.
+     */
     @Test
     void seedWithOldKeyIsReportedAfterRestart() throws MembershipException {
         start(1, Node.seed(2, port));

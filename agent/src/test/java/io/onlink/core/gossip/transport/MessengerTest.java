@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** These tests use two members on loopback. The first member has the boot id 11, and the second has 12. */
+/**
+ * These tests send messages between two mesh members on loopback. The ids of their agent processes (boot ids) are 11
+ * for the first member and 12 for the second.
+ */
 class MessengerTest {
     private static final Contact SENDER = new Contact(Ipv4.parse("192.0.2.2"), 5114, 12);
 

@@ -40,7 +40,7 @@ class PathMtuTest {
         return "/proc/" + Files.readSymbolicLink(Path.of("/proc/thread-self")) + "/ns/net";
     }
 
-    /** Connects the calling thread's network namespace to the router's namespace with a veth pair. */
+    /** Connects the calling thread's network namespace to the namespace at the path {@code router} with a veth pair. */
     private static void connect(String router, int network, int mtu) throws Exception {
         run("ip link add eth0 type veth peer name to" + network + " netns " + router);
         run("ip address add 10.9." + network + ".2/24 dev eth0");

@@ -24,10 +24,12 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 
 /**
- * This test sends arbitrary bytes to a member over a connection. The member must neither throw nor answer.
+ * This test feeds arbitrary bytes to a mesh member as input from a TCP connection. The member must neither throw nor
+ * answer.
  *
- * <p>The input is a list of pieces. Each piece starts with a byte for its type and two bytes for its length. A piece
- * holds raw bytes, the packet with which a member opens a connection, or a payload that a member encrypts.
+ * <p>The fuzzer's input is a list of pieces, each with one byte for its type and two bytes for its length. Depending on
+ * its type, a piece is sent as raw bytes, is replaced by the valid first packet of a connection, or is sent encrypted
+ * with a valid session key.
  */
 class StreamFuzzTest {
     private static final List<Frame> RECEIVED = new ArrayList<>();
@@ -99,7 +101,7 @@ class StreamFuzzTest {
         }
     }
 
-    /** Calls the decoder as Netty does, but catches no exceptions. */
+    /** Calls {@code stream.decode} until it consumes no more bytes, as Netty does, but catches no exceptions. */
     private static void decode(InboundStream stream, ChannelHandlerContext context, ByteBuf received) {
         int before = -1;
         while (context.channel().isOpen() && received.isReadable() && received.readerIndex() != before) {

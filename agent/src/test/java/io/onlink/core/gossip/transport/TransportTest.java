@@ -82,7 +82,7 @@ class TransportTest {
         Transport one = transport(1, frame -> {});
         Transport two = transport(2, receivedBy2::add);
         List<String> errors = new CopyOnWriteArrayList<>();
-        // The test opens the session before it counts, because the number of HELLOs depends on the machine's load.
+        // A first message completes the handshake before datagrams are counted, as its retries vary with CPU load.
         one.send(at(2), frame(1), error -> errors.add(error.getMessage()));
         eventually().until(() -> receivedBy2.size() == 1);
         receivedBy2.clear();
@@ -264,7 +264,8 @@ class TransportTest {
     }
 
     /**
-     * Opens a session from the member to node 2, and applies the function to the session on the member's event loop.
+     * Opens an encrypted session from {@code member} to test node 2, and returns the result of {@code function}, which
+     * gets that session on the event loop of {@code member}.
      */
     private <T> T inSession(Transport member, Function<Session, T> function) throws Exception {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -284,7 +285,7 @@ class TransportTest {
         return result.get(Patience.SECONDS, TimeUnit.SECONDS);
     }
 
-    /** The error callback updates the limits of the send queue, which only the event loop may do. */
+    /** The callback for a failed send updates the byte count of the send queue, which only the event loop may do. */
     @Test
     void socketErrorIsReportedOnTheEventLoop() throws Exception {
         Transport one = transport(1, frame -> {});
@@ -305,7 +306,7 @@ class TransportTest {
         assertThat(onEventLoop.get(30, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** Connects a new member to node 2, and sends all but the last byte of a packet of the given length. */
+    /** Connects a new test node {@code n} to node 2, and sends a packet of size {@code bytes} without its last byte. */
     private Socket sendIncomplete(int n, int bytes) throws Exception {
         Transport member = transport(n, frame -> {});
         byte[] first = inSession(member, member.sessions::opener);
@@ -345,7 +346,10 @@ class TransportTest {
         return threads.getThreadAllocatedBytes(id);
     }
 
-    /** Sends datagrams from outside the mesh until {@link #FLOOD} have arrived, and checks that none is answered. */
+    /**
+     * Sends corrupted copies of {@code pattern} to {@code target} until it has received {@link #FLOOD} datagrams, and
+     * checks that none is answered.
+     */
     private void flood(Transport target, Random random, byte[] pattern) throws IOException {
         InetSocketAddress there = Sockets.address(at(2));
         long start = System.nanoTime();
@@ -389,7 +393,7 @@ class TransportTest {
         byte[] noise = new byte[1400];
         random.nextBytes(noise);
         long sessions = two.stats.sessions.sum();
-        // The count starts after the handshake, whose number of answers depends on the machine's load.
+        // Sent datagrams are counted only after the handshake, because its number of packets varies with CPU load.
         long sent = two.stats.datagramsSent.sum();
         long before = allocated(two);
         flood(two, random, noise);
@@ -405,13 +409,13 @@ class TransportTest {
     }
 
     /**
-     * Sends frames during a flood of invalid datagrams. The flood pauses while the receiver gets no CPU time, because
-     * the kernel would otherwise drop the frames too.
+     * Sends valid messages from {@code one} to {@code two} while {@code two} is flooded with {@code noise}. The flood
+     * pauses while the receiver gets no CPU time, because the kernel would otherwise drop the valid messages too.
      */
     private void sendDuringFlood(Transport one, Transport two, byte[] noise) throws Exception {
         eventually().until(() -> {
             one.send(at(2), frame(100), error -> {});
-            // Once a new frame arrives, the socket holds no earlier flood.
+            // Once a new message arrives, the receiver's socket holds no datagrams of the earlier floods.
             return receivedBy2.size() > 1;
         });
         receivedBy2.clear();
@@ -443,7 +447,7 @@ class TransportTest {
         System.out.println("measured frames received of 200 in a flood: " + receivedBy2.size());
     }
 
-    /** Returns a packet that a real member has sent to an address other than that of node 2. */
+    /** Returns a valid handshake packet that test node 3 has sent to node 7, so that it can be replayed to node 2. */
     private byte[] recordPacket() throws Exception {
         try (DatagramSocket recorder = new DatagramSocket(Sockets.address(at(7)))) {
             recorder.setSoTimeout(Patience.MILLIS);

@@ -53,7 +53,10 @@ class SubnetAcksTest {
                 .hasSize(2);
     }
 
-    /** Host x may already have taken the acknowledged subnet, and would then not yield to a rival with a lower name. */
+    /**
+     * Hosts x and b want the same subnet, and x has asked first and got an acknowledgement. Host x may already use the
+     * subnet, and would then not yield to b, although the name b sorts first.
+     */
     @Test
     void laterRivalGetsAnObjection() {
         Advertisement rival = wants("b", "10.42.1.0/24");

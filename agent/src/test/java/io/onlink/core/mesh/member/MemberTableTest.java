@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** These tests check the rows of the table in {@link PeerState} in order. Times are in seconds. */
+/** These tests follow the rows of the state transition table in {@link PeerState}. Times are in seconds. */
 class MemberTableTest {
     private static final Advertisement B = Claims.one("b 172.16.165.244 10.42.2.0/24");
     private static final Advertisement C = Claims.one("c 172.16.168.113 10.42.3.0/24");
@@ -54,7 +54,9 @@ class MemberTableTest {
         peers.gossip(new MembershipSnapshot(List.of(alive), Set.of(gone.boot()), List.of(), true), at(seconds));
     }
 
-    /** Gives this answer for each host whose liveness probe is due, and returns these hosts. */
+    /**
+     * Records {@code answer} for each peer whose liveness probe is due at time {@code seconds}. Returns these peers.
+     */
     private List<Advertisement> ask(double seconds, Reachability answer) {
         List<Advertisement> asked = peers.due(at(seconds));
         asked.forEach(peer -> peers.answered(peer.name(), peer.boot(), answer, at(seconds)));
@@ -150,7 +152,8 @@ class MemberTableTest {
         Reservations.Held held = new Reservations.Held(B.name(), B.subnets().get(0));
         gossip(20, C, D, e);
         assertThat(held()).containsExactly(held);
-        // One objection is enough. This node adds none to C's objection, but keeps an objection that it already made.
+        // Host e wants a part of the silent host B's subnet, and C already objects. One objection is enough, so this
+        // host adds none, but keeps an objection that it has already made.
         gossip(30, C.reserving(new Reservations(Optional.empty(), List.of(held))), D, e);
         assertThat(held()).isEmpty();
         assertThat(held(held)).containsExactly(held);

@@ -4,7 +4,10 @@ import io.onlink.core.mesh.Stored;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** These lists stand in for the state files about other hosts. They survive a restart of the agent under test. */
+/**
+ * This class replaces the state files about other hosts with lists in memory. The lists survive a restart of the agent
+ * under test.
+ */
 public final class MemoryFiles {
     public List<KnownNode> nodes = List.of();
     public List<ReservedSubnets.Reserved> reserved = List.of();

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * These tests check which claims pass the check of node keys and reach the member table. The hostile member m has the
- * mesh key, and a copy of all that host b has advertised.
+ * These tests check which advertisements pass the check against each host's signing key (node key) and reach the list
+ * of members. The hostile member m has the shared gossip key, and a copy of all that host b has advertised.
  */
 class NodeKeyCheckTest {
     private static final String B = "b 172.16.165.2 10.42.2.0/24";
@@ -52,7 +52,7 @@ class NodeKeyCheckTest {
             (claim, known) -> asked.add(claim));
     private long now;
 
-    /** Delivers these claims by gossip, and returns the claims that pass the check of node keys. */
+    /** Delivers these advertisements by gossip, and returns those that pass the check of the hosts' signing keys. */
     private List<Advertisement> hear(Advertisement... alive) {
         MembershipSnapshot passed =
                 check.filter(new MembershipSnapshot(List.of(alive), Set.of(), List.of(), true), confirmed, now);
@@ -99,8 +99,9 @@ class NodeKeyCheckTest {
     }
 
     /**
-     * An earlier release stores a peer's claim without the features that the release does not know. The full claim must
-     * be accepted, because a peer behind a relay could not confirm the difference.
+     * An earlier release stores a peer's advertisement without the capability flags that this earlier release does not
+     * know. After an upgrade, the full advertisement must be accepted without asking the peer to confirm it, because a
+     * peer that is reachable only through a relay could not confirm it.
      */
     @Test
     void peerStoredByAnEarlierReleaseNeedsNoConfirmation() {

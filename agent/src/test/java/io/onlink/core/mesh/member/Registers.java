@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
-/** These methods change a register of hosts as the agent's main loop does, for tests that run no such loop. */
+/** These methods update a {@link HostRegister} as the agent's main loop does, for tests that run no such loop. */
 public final class Registers {
     private Registers() {}
 
@@ -25,7 +25,10 @@ public final class Registers {
         pass(register, peers, Set.of());
     }
 
-    /** Makes these hosts the only peers, and marks those named in {@code silent} as silent. All other peers die. */
+    /**
+     * Records {@code peers} as the only hosts that this host routes to, and those in {@code silent} as not heard in
+     * gossip. All other peers in the register are recorded as lost because they did not answer.
+     */
     public static void pass(HostRegister register, Collection<Advertisement> peers, Set<NodeName> silent) {
         List<NodeName> names = peers.stream().map(Advertisement::name).toList();
         for (HostRegister.Entry host : register.members()) {
@@ -38,7 +41,9 @@ public final class Registers {
         register.storeChanges();
     }
 
-    /** Records that a peer has lost its routes for this cause, and asks the register to reserve its subnets. */
+    /**
+     * Records that the routes to the peer were removed for this cause, and asks the register to reserve its subnets.
+     */
     public static void lose(HostRegister register, Advertisement peer, Departure.Cause cause) {
         register.lost(peer.name(), cause);
         register.reserve(peer.name(), peer.subnets());

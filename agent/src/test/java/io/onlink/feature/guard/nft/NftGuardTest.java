@@ -36,7 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** These tests write the packet guard to the running kernel's nf_tables, and read the guard back with nft(8). */
+/**
+ * These tests write the guard (the packet filter for tunnel traffic) to the running kernel's nf_tables, and read it
+ * back with nft(8).
+ */
 @Tag("netns")
 class NftGuardTest {
     private static final GuardTable TWO = table("10.42.1.0/24", "10.99.0.2 . 10.42.2.0/24", "10.99.0.3 . 10.42.3.0/24");
@@ -57,7 +60,7 @@ class NftGuardTest {
         return Namespace.run("nft list ruleset");
     }
 
-    /** Reads the guard's complete table through a new connection, so that no cached state is used. */
+    /** Reads the nftables table that filters tunnel traffic. A new netlink connection avoids any cached state. */
     private static InstalledGuard fresh() throws KernelException {
         try (NftGuard other = NftGuard.open("tunl0")) {
             return other.read();
@@ -152,7 +155,7 @@ class NftGuardTest {
         });
     }
 
-    /** Rewriting the whole table would lose packets and reset the counters. */
+    /** Rewriting the whole nftables table during an upgrade would lose packets and reset its drop counters. */
     @ParameterizedTest
     @ValueSource(strings = {"/guard/onlink-99ede2ba.nft", "/guard/onlink-71243628.nft"})
     void tableOfAnEarlierReleaseIsUpgradedInPlace(String table) throws Exception {
@@ -239,7 +242,7 @@ class NftGuardTest {
         });
     }
 
-    /** Creates and deletes an unrelated table until {@code enough} is set. Returns the number of rounds. */
+    /** Creates and deletes an unrelated nftables table until {@code enough} is set. Returns how often it did so. */
     private static int change(NetlinkConnection connection, AtomicBoolean enough) {
         int times = 0;
         try {

@@ -35,14 +35,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * This class models a host that runs the real key rotation code, with a disk in memory. It also stands in for the
- * process of the {@code onlink} command.
+ * This class models a host that runs the real key rotation code and keeps its files in memory. It also plays the part
+ * of the {@code onlink} command-line client.
  */
 final class ModelHost implements KeyStore, Recipient.Listener {
     final NodeName name;
     final NodeKeyPair keys;
 
-    /** This list holds the output of every command that has run on this host. */
+    /** This list holds the output of every {@code onlink} command that has run on this host. */
     final List<Transcript> jobs = new ArrayList<>();
 
     Advertisement claim;
@@ -52,10 +52,13 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     Set<Feature> features = Set.of(Feature.FORGETS);
     boolean running;
 
-    /** The host is on this side of a network partition. Only hosts on the same side reach each other. */
+    /** This number identifies the host's side of a network partition. Only hosts on the same side reach each other. */
     int side;
 
-    /** This function stands in for the authority, which signs the statement of what a command is about to do. */
+    /**
+     * This function simulates the mesh's signing authority. It takes the text that describes what a command is about to
+     * do, and returns the signature that approves the command.
+     */
     UnaryOperator<String> approve = statement -> KnownNode.NONE;
 
     private final ModelMesh mesh;
@@ -133,7 +136,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         };
     }
 
-    /** Returns whether each of the two hosts has the mesh key with which the other host encrypts. */
+    /** Returns whether this host and {@code other} each have the gossip key with which the other one encrypts. */
     boolean understands(ModelHost other) {
         return keyring().keys().contains(other.keyring().keys().get(0))
                 && other.keyring().keys().contains(keyring().keys().get(0));
@@ -244,7 +247,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
 
     @Override
     public Keyring keyring() {
-        // The result is cached, because the simulation asks for the keys for each frame.
+        // The keyring is cached, because the simulation calls this method for every message between hosts.
         List<Object> now = List.of(stored, file);
         if (!now.equals(source)) {
             source = now;

@@ -33,7 +33,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** In these tests host b gets orders that its peer a has signed, including orders that no honest host would send. */
+/**
+ * In these tests host b gets orders (signed requests, such as a step of a key rotation) from its peer a, including
+ * orders that no honest host would send.
+ */
 public class RecipientTest {
     private static final String SUPERSEDED = "another rotation has begun meanwhile";
 
@@ -74,7 +77,7 @@ public class RecipientTest {
                         OrderCodec.parse(Receipt.parser(), answer.getBody().toByteArray()));
     }
 
-    /** Sends an order from host a, and returns host b's reason for refusing it, or an empty string if b obeys. */
+    /** Sends a signed request from host a to host b. Returns b's reason for refusing it, or "" if b obeys. */
     private String refusal(Order.Builder order) {
         return refusal(a, order);
     }
@@ -290,7 +293,7 @@ public class RecipientTest {
                 .allMatch(order -> refusal(order).equals("it cannot read the order"));
     }
 
-    /** Returns an adapter through which {@code BadFramesTest} sends valid and invalid orders to host b. */
+    /** Returns an adapter through which {@code BadFramesTest} sends valid and invalid rotation requests to host b. */
     public Topic topic() throws Exception {
         return new Topic() {
 

@@ -41,7 +41,7 @@ class RotationSimulationTest {
             for (int commands = 1 + random.nextInt(2); commands > 0; commands--) {
                 mesh.after(Duration.ofMillis(random.nextInt(300)), () -> command(forces && random.nextBoolean()));
             }
-            // The faults start within 700 ms, because a rotation takes about half a second.
+            // The injected faults start within 700 ms, because a key rotation takes about half a second.
             for (int faults = random.nextInt(3); faults > 0; faults--) {
                 mesh.after(Duration.ofMillis(random.nextInt(700)), this::fault);
             }
@@ -63,7 +63,7 @@ class RotationSimulationTest {
         }
     }
 
-    /** Rotates once more, and checks that all members then share a single key, which no removed host has. */
+    /** Runs one more key rotation, and checks that all members then share a single key, which no removed host has. */
     private void finish(List<ModelHost> members) {
         ModelHost last = members.get(0);
         int before = last.printed().length();
@@ -119,7 +119,7 @@ class RotationSimulationTest {
         }
     }
 
-    /** Returns whether a command has removed the host, or has listed it as left behind by a rotation. */
+    /** Returns whether a command has removed the host, or has printed its name as "left behind" on the old key. */
     private boolean isNamed(ModelHost host) {
         return removed.contains(host)
                 || mesh.hosts.stream()
@@ -128,8 +128,9 @@ class RotationSimulationTest {
     }
 
     /**
-     * Checks what must hold at every moment, even after an interrupted command: two hosts understand each other unless
-     * a command has removed or listed one of them, and no host uses a key that it has retired.
+     * Checks two rules that must always hold, even after an interrupted command. Any two hosts can decrypt each other's
+     * gossip, unless a command has removed one of them or reported it as left behind on the old key. No host uses a key
+     * that it has retired.
      */
     private void check() {
         for (ModelHost host : mesh.hosts) {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** These tests cover events after host a has planned a key rotation, while a person reads the list of hosts. */
+/**
+ * These tests cover what can happen after host a has planned a key rotation and before the operator, who is reading the
+ * plan's list of hosts, confirms the rotation.
+ */
 class RotationTest {
     private static final Duration ENOUGH = Duration.ofSeconds(20);
 

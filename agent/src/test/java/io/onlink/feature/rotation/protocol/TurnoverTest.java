@@ -130,7 +130,8 @@ class TurnoverTest {
     @ValueSource(strings = {"forget", "remove"})
     void orderReachesAMemberAfterAShortOutage(String command) {
         stop('d');
-        // Host c misses the orders but stays alive in gossip, so no member sees c return.
+        // Host c misses the requests to forget or remove host d, but stays alive in gossip. No member therefore sees c
+        // come back when the outage ends.
         mesh.drops = frame -> frame.to().equals(host('c'));
         mesh.after(Duration.ofSeconds(20), () -> mesh.drops = frame -> false);
 
