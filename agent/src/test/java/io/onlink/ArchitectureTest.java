@@ -114,7 +114,7 @@ class ArchitectureTest {
 
     /**
      * The packages and classes named in this test must use the tunnel endpoint that the agent has chosen for a peer,
-     * and not {@code Peer.nodeIp()}. That address identifies the peer, but the peer may be reached at another one.
+     * and not {@code Peer.nodeIp()}. The latter identifies the peer, but the peer may be reached at another address.
      */
     @Test
     void consumersOfThePlanIgnoreNodeIps() {
@@ -196,7 +196,7 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
-    /** The listed packages read no files, open no sockets and start no threads. */
+    /** The packages listed in this test must not read files, open sockets or start threads. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -282,9 +282,9 @@ class ArchitectureTest {
     }
 
     /**
-     * Three of the listed classes are exceptions outside the package base.thread. LineQueue may not depend on that
-     * package, and writes the log on a plain thread, whose failure still ends the agent. MeshApi and PingPage return
-     * their futures to the HTTP class Router, which handles their failures.
+     * Only the package base.thread may start threads and asynchronous tasks, with three exceptions. LineQueue must not
+     * depend on that package, so it writes the log on a plain thread, whose failure still ends the agent. MeshApi and
+     * PingPage return their futures to the HTTP class Router, which handles failed futures.
      */
     @Test
     void onlyTheThreadPackageStartsThreadsAndTasks() {
@@ -314,13 +314,15 @@ class ArchitectureTest {
                         .filter(ArchitectureTest::catchesUnexpected)
                         .map(method -> fileOf(method.getOwner()) + "." + method.getName()))
                 .containsExactlyInAnyOrder(
-                        // These methods end the agent or rethrow the exception.
+                        // The next three methods may catch any exception, because they end the agent or rethrow it.
                         "Main.run",
                         "FatalErrors.run",
                         "Resources.close",
-                        // This method reports an exception in a check of the host to the user as a problem.
+                        // The next method may catch any exception from a check of the host's configuration, because it
+                        // reports the exception to the user.
                         "HostChecks.check",
-                        // These methods drop one packet or request, and report the exception to InputFaults.
+                        // The next eight methods may catch any exception, because they drop only the packet or request
+                        // that caused it, and have InputFaults count and log it.
                         "GossipSocket.read",
                         "Transport.message",
                         "GossipMember.read",
@@ -329,8 +331,8 @@ class ArchitectureTest {
                         "Router.respond",
                         "Requests.answer",
                         "Connection.contain",
-                        // If reading some metrics fails, this method keeps their previous values and logs the
-                        // exception.
+                        // The next method may catch any exception from reading metrics, because it logs the exception
+                        // and keeps the metrics' previous values.
                         "AgentMetrics.read");
     }
 
@@ -389,7 +391,8 @@ class ArchitectureTest {
 
     /**
      * Only the classes listed in this test pass text to a shell, directly or by writing a script that undoes their
-     * changes. That text comes from settings and other parsed values, and never from a response of the agent's API.
+     * changes to the host. That text comes from settings and other parsed values, and never from a response of the
+     * agent's API.
      */
     @Test
     void noAnswerOfTheAgentReachesAShell() throws IOException {
@@ -412,8 +415,8 @@ class ArchitectureTest {
     }
 
     /**
-     * The command line may only print the free-form text that it gets from the agent's API. Otherwise that text could
-     * reach a class that runs shell commands.
+     * The command-line client must do nothing but print the free-form text that it gets from the agent's API. Otherwise
+     * that text could reach a class that runs shell commands.
      */
     @Test
     void textForPeopleIsOnlyPrinted() {

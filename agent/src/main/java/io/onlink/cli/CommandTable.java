@@ -58,7 +58,8 @@ final class CommandTable {
     private static final List<Option> CLEANUP =
             settings(Setting.STATE_DIR, Setting.TUNNEL, Setting.RUN_DIR, Setting.CONFIG);
 
-    // The commands init and join accept all settings. Their help lists only the settings that differ between hosts.
+    // This list has the options that the help of 'onlink init' shows. Like 'onlink join', that command accepts all
+    // settings, but its help lists only the settings that differ between hosts.
     private static final List<Option> INIT = with(
             settings(
                     Setting.NODE_NAME,

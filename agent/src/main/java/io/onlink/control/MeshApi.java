@@ -38,8 +38,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * This subsystem serves the pages of the HTTP API that show other hosts, and asks the agents of those hosts for the
- * data. It also answers such requests from other agents. It exists once this host has joined the mesh with its subnets.
+ * This class serves the pages of the agent's HTTP API that show other hosts, and asks the agents of those hosts for the
+ * data. It also answers when other agents ask for this host's data. An instance exists only after this host has joined
+ * the mesh and advertised its subnets.
  */
 public final class MeshApi implements Subsystem {
     /**
@@ -131,8 +132,9 @@ public final class MeshApi implements Subsystem {
     }
 
     /**
-     * Asks other agents whether the peers that are missing from gossip have left the mesh while this agent was stopped.
-     * This happens only once, after the first reconciliation at which gossip knows all members.
+     * Asks other agents whether previously known peers that are now missing from gossip have left the mesh while this
+     * agent was stopped. This method is called after each update of the kernel's routes, but asks only once, as soon as
+     * gossip has delivered the complete member list.
      */
     @Override
     public void afterPass(PassReport report) {

@@ -85,7 +85,7 @@ public final class Daemon {
     private final Version version;
     private final Platform platform;
 
-    /** The agent must choose another subnet than before, because the user has run {@code onlink renumber}. */
+    /** This field is true if the user has run {@code onlink renumber}, so the agent must choose a new subnet. */
     private final boolean renumber;
 
     private final Resources resources = new Resources();
@@ -106,8 +106,8 @@ public final class Daemon {
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
 
     /**
-     * This warning says that the firewall rules for this host's subnets were missing when the agent started. It is kept
-     * when the agent restarts within its process, so that a user can still see it.
+     * This warning says that the access rules (Onlink's firewall rules for this host's subnets) were missing when the
+     * agent started. The warning is kept when the agent restarts within its process, so that a user can still see it.
      */
     private Optional<AccessGap> accessGap = Optional.empty();
 
@@ -122,13 +122,16 @@ public final class Daemon {
             AtomicReference<@Nullable Ipv4> foundAddress) {}
 
     /**
-     * These objects exist once this host's tunnel is up, before it joins the mesh. {@code isNew} says that no earlier
-     * run of the agent has left cached peers or routes.
+     * This record has the objects that exist once this host's tunnel is up, before the host joins the mesh.
+     * {@code isNew} is true if no earlier run of the agent has left cached peers or routes.
      */
     private record Prepared(
             Node node, Services services, Platform.Routing routing, TrafficMetrics traffic, boolean isNew) {}
 
-    /** These objects exist once this host has joined the mesh: its route loop, its gossip and its cache of peers. */
+    /**
+     * This record has the objects that exist once this host has joined the mesh: the loop that reconciles the routes
+     * ({@code agent}), the gossip protocol ({@code membership}) and the cache of peers.
+     */
     record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
 
     public Daemon(Config config, Version version, Platform platform, boolean renumber) {
@@ -191,8 +194,8 @@ public final class Daemon {
                         Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted, events::stop), history));
             }
             api.open();
-            // Resources close in reverse order. So the state files are flushed before the control socket closes, which
-            // tells the CLI that the agent has ended.
+            // Resources close in reverse order, so the state files are flushed before the control socket closes. The
+            // CLI takes the closing of that socket to mean that the agent has ended.
             resources.add(loaded.memory().directory()::flush);
             loaded.unreachable().install(loaded.kernel());
             EventRouter router =
@@ -265,7 +268,10 @@ public final class Daemon {
                         && dump.table().routes().isEmpty());
     }
 
-    /** Joins the mesh: feeds gossip events and kernel notifications into the route loop, and starts the subsystems. */
+    /**
+     * Joins the mesh: feeds gossip events and kernel notifications into the loop that reconciles the routes, and starts
+     * the subsystems (the agent's features).
+     */
     private Joined join(Startup startup, Prepared host, ControlApi api, EventRouter router)
             throws KernelException, MembershipException {
         StateDirectory disk = startup.memory().directory();
@@ -339,7 +345,8 @@ public final class Daemon {
     }
 
     /**
-     * Returns a callback that gives each route reconciliation's report to the metrics, event history and subsystems.
+     * Returns a callback that passes the report of each route reconciliation to the metrics, the event history and the
+     * subsystems (the agent's features).
      */
     private Consumer<PassReport> observers(
             Startup startup,
@@ -420,8 +427,8 @@ public final class Daemon {
     }
 
     /**
-     * Returns a callback that checks this host's node IP after each route reconciliation, and ends this run of the
-     * agent if that address has changed.
+     * Returns a callback that checks this host's underlay address (node IP) after each route reconciliation, and ends
+     * this run of the agent if that address has changed.
      */
     private Consumer<PassReport> watchNodeIp(Startup startup, boolean newHost, GossipIo timer) {
         NodeIpWatch watch = new NodeIpWatch(

@@ -37,8 +37,8 @@ final class Leaving {
         startup.register().clear();
         startup.state().surrender();
         mesh.membership().leave();
-        // Path probes stop before the routes are removed. Otherwise probes would still be sent, and no IPsec policy
-        // would match them any more.
+        // The agent stops probing the paths to its peers before it removes the routes. Otherwise it would still send
+        // probes, and no IPsec policy would match them any more.
         subsystems.find(PathSubsystem.class).ifPresent(PathSubsystem::close);
         Response response = withdraw(reconciler);
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * With {@code subnet: auto}, a host first joins gossip without a subnet, until the other hosts agree to its choice.
- * That temporary membership then ends, and the agent starts as if the subnet was configured.
+ * This record chooses this host's subnet if {@code subnet: auto} is set. The host takes part in gossip without a subnet
+ * until the other hosts agree to its choice. That temporary membership then ends, and the agent starts as if the chosen
+ * subnet were configured.
  */
 record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRouter router) {
     private static final Logger LOG = LoggerFactory.getLogger(SearchRun.class);
@@ -38,8 +39,8 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
     Optional<Startup> chooseSubnet(boolean renumber)
             throws ExitException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = loaded.autoSubnet().orElse(null);
-        // A host that joins by invitation must not just keep its tunnel's subnet: the mesh may have given that subnet
-        // to another host in the meantime.
+        // A host that joins by invitation must not just keep the subnet that its tunnel still has from an earlier run,
+        // because the mesh may have given that subnet to another host in the meantime.
         boolean newcomer = loaded.memory().isInvited()
                 && loaded.state().seniority(loaded.state().subnets()) == 0;
         // If the agent gave up its subnet and was stopped before it had chosen a new one, the tunnel still has the old
@@ -87,8 +88,8 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
     }
 
     /**
-     * Restarts the agent if the route to the seed host now has a source address other than this host's node IP. Returns
-     * whether the agent restarts.
+     * Restarts the agent if its underlay address (node IP) was detected from the route to a seed host, and that route
+     * now has another source address. Returns whether the agent restarts.
      */
     private boolean followsSeed() throws KernelException {
         Optional<Ipv4> other = loaded.host().otherNodeIp(loaded.kernel().dump(), loaded.links(), false);

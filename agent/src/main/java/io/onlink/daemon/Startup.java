@@ -90,8 +90,8 @@ public record Startup(
         Encryption.Support encryption,
         UnreachablePrefixes unreachable) {
     /**
-     * Reads the key and state files, and detects this host's node IP. If that fails, no routes have been added, except
-     * for "unreachable" routes that an earlier run has stored.
+     * Reads the key files and state files, and detects this host's underlay address (node IP). If this method fails, it
+     * has added no routes, except routes of type "unreachable" for peer subnets that an earlier run has stored.
      */
     static Startup load(Config config, Platform platform, Daemon.Shared shared)
             throws ExitException, KernelException, MembershipException {
@@ -107,8 +107,9 @@ public record Startup(
         UnreachablePrefixes.restore(config, kernel);
         HostSetup host = new HostSetup(config, kernel, linux, original);
 
-        // The mesh keys are read first, because they show whether the stored member addresses belong to this mesh. The
-        // node IP is then taken from the route to such a member.
+        // The mesh keys are read first, because they show whether the member addresses that an earlier run has stored
+        // belong to the current mesh. This host's underlay address (node IP) is then detected from the route to one of
+        // those addresses.
         ListFile<String> fingerprints = ListFile.fingerprints(disk);
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         KeyReloader keys = shared.subsystems().add(keys(config, disk, proofs, shared));
@@ -128,8 +129,8 @@ public record Startup(
         HostRegister register = new HostRegister(
                 ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(shared.history()));
 
-        // The subnets are determined only now, because this host's grant (its signed permission to use prefixes) limits
-        // them. All later steps depend on the subnets or the node IP.
+        // The subnets are determined only after this host's grant (its signed permission to use prefixes) has been
+        // read, because the grant limits them. All later steps depend on the subnets or on the underlay address.
 
         NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
         AutoSubnet auto = null;
@@ -269,8 +270,8 @@ public record Startup(
     }
 
     /**
-     * Restarts the agent, so that {@code source} becomes its node IP. That address is the source address of a route to
-     * the seed host that appeared after the agent had started.
+     * Restarts the agent, so that {@code source} becomes its underlay address (node IP). {@code source} is the source
+     * address of a new route to a seed host, which appeared after the agent had started.
      */
     void followSeed(Ipv4 source, Runnable restart) {
         LoggerFactory.getLogger(Startup.class)
@@ -282,9 +283,9 @@ public record Startup(
     }
 
     /**
-     * Keeps Onlink's "unreachable" routes from covering the addresses of the seed hosts. These include the seed whose
-     * route was used to detect this host's node IP, even before gossip has resolved its name, because the agent's next
-     * start would fail without a route to that seed.
+     * Keeps Onlink's routes of type "unreachable" from covering the addresses of the seed hosts. The seed whose route
+     * was used to detect this host's underlay address is protected even before gossip has resolved the seed's name,
+     * because the agent's next start would fail without a route to that seed.
      */
     void keepSeedsReachable(Supplier<Set<Ipv4>> resolved) {
         unreachable.resolvedSeeds(() -> Stream.concat(host.detectedBy().stream(), resolved.get().stream())

@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryRecorder {
     /**
-     * One round of the main loop records at most this many repairs, new route conflicts and resolved conflicts each.
-     * The rest are only counted, so that they do not push older entries out of the history.
+     * One round of the agent's main loop records at most this many events of each of these kinds: repairs of kernel
+     * settings, new conflicts with other programs' routes, and resolved conflicts. Further events are only counted, so
+     * that they do not push older entries out of {@code onlink history}.
      */
     private static final int MAX_ENTRIES = 16;
 

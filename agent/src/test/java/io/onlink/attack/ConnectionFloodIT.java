@@ -51,7 +51,8 @@ class ConnectionFloodIT {
     }
 
     /**
-     * Opens connections to host 1 until {@code done} is set, and keeps the latest 200 open. Returns the total opened.
+     * Opens TCP connections to the agent on host 1 until {@code done} is set, and keeps the latest 200 open. Returns
+     * how many connections were opened.
      */
     private static int openConnectionsUntil(AtomicBoolean done, ArrayDeque<Socket> open) throws IOException {
         int opened = 0;

@@ -76,13 +76,13 @@ class ReplayIT {
         awaitRefused(before + 2L * recorded.size(), "replay");
     }
 
-    /** Waits until host 1 has rejected at least the given number of packets for the given reasons. */
+    /** Waits until host 1 has rejected at least {@code packets} packets in total for any of {@code reasons}. */
     private void awaitRefused(long packets, String... reasons) {
         await().atMost(AttackedMesh.SOON)
                 .untilAsserted(() -> assertThat(mesh.refused(reasons)).isGreaterThanOrEqualTo(packets));
     }
 
-    /** Adds the address of host 2 to the attacker's host, which must not answer ARP requests for it. */
+    /** Lets the attacker's host send from the IP address of host 2, without answering ARP requests for that address. */
     private void takeAddressOfHost2() throws Exception {
         String mac =
                 mesh.net.ip(1, "-br link show dev eth0").replaceAll("(?s).*?([0-9a-f]{2}(:[0-9a-f]{2}){5}).*", "$1");

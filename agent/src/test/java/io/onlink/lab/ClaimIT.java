@@ -71,7 +71,8 @@ class ClaimIT extends OnHosts {
     /**
      * Hosts 1 and 2 have the same subnet, as if they had chosen it while disconnected. Host 2 has a state file that
      * records its use of access rules, and this file must survive {@code onlink renumber}, which picks a new subnet.
-     * Host 3 had the same subnet too, and its agent was stopped during that command.
+     * Host 3 had the same subnet too, and starts as if its agent had been stopped in the middle of an earlier
+     * {@code onlink renumber}.
      */
     @Test
     void automaticSubnetsDifferAfterRenumbering() throws Exception {

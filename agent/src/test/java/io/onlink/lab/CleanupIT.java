@@ -85,7 +85,8 @@ class CleanupIT extends OnHosts {
         net.agent(2);
         net.awaitLog(1, "ip route add 10.42.2.0/24");
         agent.destroyForcibly().waitFor();
-        // The restarted agent must not record the changes of the killed agent as the host's original state.
+        // An agent records the host's original state, so that "onlink cleanup" can restore it. The restarted agent must
+        // not mistake the changes that the killed agent made for that original state.
         Process again = net.start(1, net.agentCommand(1, flags));
         await().atMost(Netns.SOON).until(() -> net.logged(1, "connected to the mesh") == 2);
         again.destroyForcibly().waitFor();

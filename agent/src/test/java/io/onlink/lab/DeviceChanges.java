@@ -13,8 +13,8 @@ import java.io.BufferedReader;
 import java.util.function.BiConsumer;
 
 /**
- * These test cases of {@link GuardOnIpip} change a network device while tc filters check the tunnel traffic. They
- * change its name, its master, or whether it is the configured tunnel.
+ * These test cases of {@link GuardOnIpip} change network devices while Onlink's tc filters check the tunnel traffic.
+ * The cases rename the tunnel device, configure another device as the tunnel, and add a device to a bridge.
  */
 final class DeviceChanges {
     private static final GuardTable TABLE = GuardOnIpip.table(0);

@@ -96,8 +96,8 @@ class ForeignIT {
         net.awaitStatus(1, "routes    1 of 2", "trouble   ip route add 10.42.2.0/24");
         assertThat(net.ip(1, "route show 10.42.2.0/24")).contains("dev eth0 proto static");
 
-        // After six reconciliations the agent retries the refused route only rarely. Deleting the conflicting route
-        // must trigger a retry at once.
+        // After six reconciliations (runs that compare and repair the kernel's routes), the agent only rarely retries
+        // adding its route to 10.42.2.0/24. Deleting the conflicting static route must trigger a retry at once.
         await().atMost(Netns.SOON).until(() -> reconciles() > 6);
         net.ip(1, "route del 10.42.2.0/24 dev eth0");
         await().atMost(10, TimeUnit.SECONDS)

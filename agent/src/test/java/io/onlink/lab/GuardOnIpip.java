@@ -65,7 +65,7 @@ final class GuardOnIpip {
         System.exit(scenario.failed.isEmpty() ? 0 : 1);
     }
 
-    /** A body runs one test case, and returns a result that is printed with the name of the case. */
+    /** An implementation runs one test case, and returns a result that is printed with the name of the case. */
     interface Body {
         Object run() throws Exception;
     }
@@ -140,8 +140,9 @@ final class GuardOnIpip {
     }
 
     /**
-     * Runs the test cases that apply to both the tc and the nftables packet filter. {@code before} is the host's filter
-     * configuration without {@code guard}, and {@code more} runs further cases while {@code guard} is installed.
+     * Runs the test cases that apply to both the tc and the nftables packet filter. {@code before} is the output of
+     * {@link #filters} without the packet filter {@code guard}. {@code more} runs further cases while {@code guard} is
+     * installed.
      */
     private void guarded(Guard guard, String before, Runnable more) {
         String backend = guard.backend();
@@ -221,7 +222,10 @@ final class GuardOnIpip {
         return "let in the outer spoof alone; dropped " + counted;
     }
 
-    /** Waits until host "a" has handled all earlier packets, by sending two marker packets through the same queue. */
+    /**
+     * Waits until host "a" has handled all packets sent to it so far. To find out, the method sends two more IPIP
+     * packets as markers, which queue behind the earlier packets, and waits until both have arrived.
+     */
     private void fence() throws Exception {
         for (String to : List.of("10.42.1.1", "10.42.1.2")) {
             byte[] packet = Packets.in("10.99.0.2", "10.99.0.1", Packets.udp("10.42.2.9", to, "fence " + to));
@@ -245,7 +249,7 @@ final class GuardOnIpip {
         byte[] middle = Packets.nested(headers - 1, "10.42.3.9", "10.99.0.1", inner);
         Wire.send(hosts.of("c"), "10.99.0.1", List.of(Packets.in("10.99.0.3", "10.99.0.1", middle)));
         fence();
-        // The two marker packets of fence() account for two decapsulations.
+        // The second call of fence() sent two IPIP packets of its own, whose decapsulations must not count.
         long cost = hosts.decapsulated("a") - start - 2;
         assertThat(cost).isBetween(most == headers ? headers : 0L, (long) most);
         return cost + " decapsulations";
@@ -302,8 +306,8 @@ final class GuardOnIpip {
     }
 
     /**
-     * Makes host "x", which is outside the mesh, send to host "a" with tags of VLAN 0. The kernel of host "a" removes
-     * such tags on arrival.
+     * Makes host "x", which is outside the mesh, add VLAN tags with ID 0 to its packets for host "a". The kernel of
+     * host "a" removes such tags on arrival. {@code tags} lists the protocol of each tag, such as "802.1ad 802.1q".
      */
     private void tag(String tags) {
         String address = address("a");

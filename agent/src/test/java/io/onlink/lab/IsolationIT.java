@@ -25,8 +25,8 @@ class IsolationIT {
                 net.agent(host, "--hold", "1s");
             }
             net.awaitMesh(1, 2, 3, 4);
-            // With --hold 1s, the routes to a silent peer expire so soon that the routes to a slowly starting agent can
-            // vanish for a moment. The test therefore ignores the log up to this point.
+            // With --hold 1s, an agent removes its routes to a peer soon after the peer stops answering. That can
+            // happen briefly while a peer starts slowly, so the test ignores what host 1 has logged up to this point.
             int before = net.log(1).length();
             net.cable(1, false);
             net.awaitRoutes(2, net.routesTo(3, 4));

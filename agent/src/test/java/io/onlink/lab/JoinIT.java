@@ -16,7 +16,10 @@ class JoinIT extends OnHosts {
         super(2);
     }
 
-    /** Returns a command line as a user types it, plus the flags that give each test host its own files and name. */
+    /**
+     * Returns the shell command that runs {@code onlink} with the subcommand {@code command} on a test host. Added
+     * flags give each test host its own files and name.
+     */
     private String command(int host, String command) {
         String files = command.matches("invite|status|doctor")
                 ? ""
@@ -58,8 +61,8 @@ class JoinIT extends OnHosts {
         net.awaitRoutes(1, OVERLAY + net.routesTo(2));
         await().atMost(Netns.SOON)
                 .untilAsserted(() -> assertThat(net.onlink(2, "status")).contains("peer      h1  172.31.7.1"));
-        // Repeating "onlink join" with the same flags would wait for a packet through the tunnel. That needs real
-        // tunnels, so lab/scenarios/quickstart tests it. Here the repeat has a different flag.
+        // A second "onlink join" with the same flags would wait for a packet through the tunnel. That needs real
+        // tunnels, so lab/scenarios/quickstart tests it. Here the second join adds --mtu, and must be refused.
         assertThat(shell(join + " --mtu 1400"))
                 .startsWith("78: onlink: this host already has settings")
                 .contains("mtu: ", ", not 1400");
@@ -106,8 +109,9 @@ class JoinIT extends OnHosts {
         assertThat(net.log(1)).contains("all hosts agree");
         assertThat(shell(command(1, "invite") + " | " + command(2, "join"))).startsWith("0: ");
 
-        // On a busy machine, an agent can be paused for so long that it takes its subnet after a timeout, and not
-        // because all hosts have agreed. The test therefore retries, and each attempt kills the agent and clears tunl0.
+        // A joining agent starts to use its subnet when all hosts agree that it may, or else after a timeout. On a busy
+        // machine the timeout can come first, so the test retries. Each attempt ends by killing the agent and removing
+        // the addresses of tunl0.
         await().atMost(Netns.SOON.multipliedBy(2)).untilAsserted(() -> {
             Process agent = agent(2);
             await().atMost(Netns.SOON)

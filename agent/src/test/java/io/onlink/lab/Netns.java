@@ -25,13 +25,13 @@ import java.util.stream.IntStream;
 /**
  * This class creates test hosts on one bridge, and runs real agents on them. Host N is a network namespace whose eth0
  * has the address 172.31.7.N/24. Each host has a veth named tunl0, which accepts the same routes as an ipip tunnel.
- * Closing the hosts fails if an agent has logged an unexpected stack trace.
+ * {@link #close} fails if an agent has logged an unexpected stack trace.
  *
- * <p>The work directory is a tmpfs until the hosts are closed. An agent does not wait for a slow disk, so the tests
- * would lose state files and log lines on a busy disk. {@code FaultsIT} tests full and hung disks.
+ * <p>The directory with the hosts' files is a tmpfs until {@link #close} is called. An agent does not wait for a slow
+ * disk, so the tests would lose state files and log lines on a busy disk. {@code FaultsIT} tests full and hung disks.
  *
  * <p>An agent changes the kernel first, and its log, status and metrics later. So a test that has seen a change in one
- * of these places must wait for the change in the other places.
+ * of these four places must still wait for it to appear in the other three.
  */
 public final class Netns implements AutoCloseable {
     public static final Duration SOON = Patience.LIMIT;
@@ -173,8 +173,8 @@ public final class Netns implements AutoCloseable {
     }
 
     /**
-     * Starts an agent on the host with the given underlay address ({@code nodeIp}) and subnet. The agent joins the mesh
-     * through any of the test hosts.
+     * Starts an agent on {@code host}, and configures it with the underlay address {@code nodeIp} and the overlay
+     * subnet {@code subnet}. The agent joins the mesh through any of the test hosts.
      */
     public Process agentAs(int host, String nodeIp, String subnet, String... more) throws IOException {
         List<String> flags = new ArrayList<>(List.of("--node-ip", nodeIp, "--subnet", subnet));
@@ -317,8 +317,8 @@ public final class Netns implements AutoCloseable {
     }
 
     /**
-     * Runs an {@code onlink} command for a host, and returns its output. For "status" and "paths", curl asks the
-     * control socket directly, which saves the start of a JVM.
+     * Runs an {@code onlink} command for a host, and returns its output. For "status" and "paths", the method instead
+     * queries the agent's Unix socket with curl, which avoids starting a JVM.
      */
     public String onlink(int host, String command) {
         if (command.equals("status") || command.equals("paths")) {
@@ -391,7 +391,10 @@ public final class Netns implements AutoCloseable {
         return result.status() + ": " + result.output();
     }
 
-    /** Allows a host's agent to log a stack trace if the trace or its log line contains the text. */
+    /**
+     * Keeps the test from failing on a stack trace in a host's log if the trace, or the log message that it belongs to,
+     * contains {@code text}.
+     */
     public void expectStackTrace(int host, String text) {
         expectedTraces.computeIfAbsent(host, unused -> new ArrayList<>()).add(text);
     }

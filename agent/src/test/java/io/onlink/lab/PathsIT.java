@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
  */
 class PathsIT extends OnHosts {
     /**
-     * On a machine without load, an agent needs at most 15 s to find out whether a tunnel path works. ProberTest and
-     * OutageTest check that bound in virtual time, so this timeout can be generous.
+     * The tests wait this long for an agent to report whether the tunnel to a peer works. On a machine without load, an
+     * agent needs at most 15 s. ProberTest and OutageTest check the 15 s with a simulated clock, so this timeout can be
+     * generous.
      */
     private static final Duration WITHIN = Duration.ofSeconds(60);
 
@@ -73,8 +74,8 @@ class PathsIT extends OnHosts {
     }
 
     /**
-     * The tunnel is only a veth here, so the test itself sends an IPIP packet with a wrong outer source address for the
-     * receiver's packet filter to drop.
+     * Agents must report it when Onlink's packet filter drops a peer's IPIP packets for a wrong outer source address.
+     * The test sends such a packet itself, because tunl0 is only a veth here and does not encapsulate.
      */
     @Test
     void wrongOuterSourceIsReported() throws Exception {

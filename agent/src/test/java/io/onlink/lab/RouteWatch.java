@@ -27,7 +27,8 @@ final class RouteWatch implements AutoCloseable {
         for (int host = 1; host <= hosts; host++) {
             Files.deleteIfExists(output(host));
             monitors.add(new ProcessBuilder("ip", "netns", "exec", net.ns(host), "ip", "-4", "-N", "monitor", "route")
-                    // The ip command prints an error when another test creates or deletes a namespace.
+                    // Errors are discarded, because "ip monitor" prints one when another test creates or deletes a
+                    // network namespace.
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .redirectOutput(output(host).toFile())
                     .start());

@@ -75,7 +75,8 @@ class StartIT extends OnHosts {
     void missingIpipModuleIsReported() throws Exception {
         net.ip(1, "link del tunl0");
         if (net.ip(1, "link show").contains(" real0@")) {
-            // This kernel has the ipip module. Its fallback device, renamed by the test setup, blocks a new ipip link.
+            // This kernel has the ipip module, which creates a tunl0 in every network namespace. The test setup has
+            // renamed that device to real0, but it still prevents the creation of a new ipip link.
             assertThat(ended("", GOOD)).startsWith("69: cannot create the tunnel: ip link add tunl0 type ipip: EEXIST");
             return;
         }
@@ -116,7 +117,10 @@ class StartIT extends OnHosts {
         assertThat(net.logged(1, "WARN  " + trouble)).as("logged once").isOne();
     }
 
-    /** {@code systemctl stop onlink} deletes the runtime directory even if the agent was started by hand. */
+    /**
+     * A running agent must recreate its runtime directory (--run-dir), because {@code systemctl stop onlink} deletes
+     * that directory even if the agent was started by hand.
+     */
     @Test
     void deletedRunDirectoryIsRestored() throws Exception {
         Path run = work.resolve("run");

@@ -33,14 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * These tests send twenty kinds of packets to the guard of host A, which is its packet filter for tunnel traffic. Hosts
- * A, B and C form a mesh, and host X is outside the mesh.
+ * These tests send twenty kinds of packets to the guard (Onlink's packet filter for tunnel traffic) on host A. Hosts A,
+ * B and C form a mesh, and host X is outside the mesh.
  *
  * <p>Host A is 10.99.0.1, with the subnet 10.42.1.0/24 and the LAN 192.168.50.0/24. Host B is 10.99.0.2 with
  * 10.42.2.0/24, and host C is 10.99.0.3 with 10.42.3.0/24.
  *
- * <p>The packets pass the real nf_tables of the running kernel. A raw socket replaces the ipip module: the socket takes
- * the accepted packets, and the test sends their inner packets through a veth named tunl0.
+ * <p>The real nf_tables of the running kernel filters the packets. A raw socket replaces the ipip module: the socket
+ * receives the IPIP packets that the guard accepts, and the test sends their inner packets through a veth named tunl0.
  */
 @Tag("netns")
 class GuardMatrixTest {
@@ -55,7 +55,7 @@ class GuardMatrixTest {
     private static void inside(Body body) throws Exception {
         Namespace.inside(() -> {
             if (Namespace.run("ip link show").contains(" tunl0@")) {
-                // The ipip module puts its own tunl0 into every namespace.
+                // The ipip module puts its own tunl0 into every namespace, but the test needs that name for a veth.
                 Namespace.run("ip link set tunl0 name real0");
             }
             Namespace.run("ip link add tunl0 type veth peer name wire");
@@ -292,8 +292,8 @@ class GuardMatrixTest {
 
     /**
      * The tunnel packet filter (the guard) has a rule that records the source addresses of dropped packets. Some
-     * versions of nft convert a value in that rule when they load a saved ruleset. The addresses must still be listed
-     * correctly afterwards.
+     * versions of nft add a byte order conversion to that rule when they load a saved ruleset. {@code droppedSources()}
+     * must still return the correct addresses afterwards.
      */
     @Test
     void loadedGuardListsDroppedSources() throws Exception {

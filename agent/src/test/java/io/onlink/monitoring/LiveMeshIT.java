@@ -90,8 +90,8 @@ class LiveMeshIT {
     }
 
     /**
-     * Waits until the given hosts have routes to each other. If Prometheus scraped them earlier, it would rightly raise
-     * alerts about agents that are not up yet, or that overload the machine while they start together.
+     * Waits until the given hosts have routes to each other. If Prometheus scraped the hosts earlier, it would rightly
+     * raise alerts, because agents are not up yet or overload the machine while they start together.
      */
     private void awaitStarted(int... hosts) {
         for (int host : hosts) {
@@ -262,8 +262,8 @@ class LiveMeshIT {
     }
 
     /**
-     * Waits until the host reports that it keeps its routes to exactly {@code peers} unreachable peers, which it does
-     * while it suspects that it is itself cut off.
+     * Waits until the host's metrics report that it keeps its routes to exactly {@code peers} unreachable peers. An
+     * agent keeps such routes while it suspects that its own host is cut off from the network.
      */
     private void awaitGuarded(int host, int peers) {
         String socket = net.dir(host).resolve("onlink.sock").toString();
@@ -346,8 +346,9 @@ class LiveMeshIT {
     }
 
     /**
-     * Checks that each dashboard query returns data. A query may return nothing if its panel has a text for "no value",
-     * or if the query filters out zeros, because its panel then also shows a total.
+     * Checks that each Grafana dashboard query returns data, with two exceptions. A query may return nothing if its
+     * panel defines a text to show for "no value". A query that filters out zeros may also return nothing, because the
+     * panel of such a query shows a total as well.
      */
     private void everyExpressionHasAnAnswer() {
         Set<String> empty = new TreeSet<>();

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 
 /**
  * This class gives access to recorded messages and state files in the formats that were new in release 0.6.0.
- * {@link Recorded050} covers the release before. The README next to the recordings tells how they were made.
+ * {@link Recorded050} does the same for release 0.5.0. The README next to the recordings tells how they were made.
  */
 public final class Recorded060 {
     public static final Path WIRE = Recorded.WIRE.resolveSibling("wire-71243628");

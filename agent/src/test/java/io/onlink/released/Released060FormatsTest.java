@@ -61,8 +61,8 @@ class Released060FormatsTest {
                 .containsOnly(true);
         assertThat(stored.bridges()).isEqualTo(new ContainerBridges(List.of("backend"), List.of("docker0")));
 
-        // The state file "workloads" also names container bridges. Finding those needs a kernel, so WorkloadEdgeTest
-        // covers them, and this test compares only the lines that hold settings.
+        // The state file "workloads" holds settings and the names of container bridges. This test compares only the
+        // settings, because finding the bridges needs a kernel. WorkloadEdgeTest covers the bridges.
         Dump noLinks = new Dump(List.of(), Table.EMPTY, Set.of(), false, false);
         assertThat(EarlyWorkloads.lines(config, config.subnets(), noLinks, List.of()))
                 .isEqualTo(ListFile.workloads(recorded).last().stream()

@@ -57,8 +57,8 @@ class ReleasedAgentIT {
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).as("after leave").isZero();
 
-            // DNS is enabled only in this second run of the agent, because an agent with DNS enabled soon reports a
-            // problem if dnsmasq is not running.
+            // The test restarts the agent to check DNS. The first agent ran without DNS, because an agent with DNS
+            // enabled soon reports a problem if dnsmasq is not running.
             agent = started(net, "--dns=true", "--access=count");
             assertVerdict(net, 22, "counted");
             await().atMost(Netns.SOON)
@@ -107,8 +107,8 @@ class ReleasedAgentIT {
 
     /**
      * Checks that each command in {@code json-commands.txt} prints the JSON fields that are listed on its line. The
-     * commands in {@code exit-statuses.txt} must have run before, because one of them creates the settings file
-     * {@code set.yaml}.
+     * commands in {@code exit-statuses.txt} must run before this method, because one of those commands creates
+     * {@code set.yaml}, a settings file that this check needs.
      */
     private void assertJsonOfCommands(Netns net) throws Exception {
         for (String line : Released.names("json-commands.txt")) {
@@ -144,7 +144,7 @@ class ReleasedAgentIT {
 
     private static Object json(Netns net, String source) throws Exception {
         String dir = net.dir(1).toString();
-        // The host does not have the address in --node-ip, so that "onlink doctor" has a problem to report.
+        // The test passes a --node-ip that host 1 does not have, so that "onlink doctor" has a problem to report.
         String output = source.equals("doctor")
                 ? net.ended(
                         1,

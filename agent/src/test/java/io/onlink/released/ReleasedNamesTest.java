@@ -57,7 +57,7 @@ class ReleasedNamesTest {
      * flag, which keeps the command from acting. The command must object to the unknown flag only. The subcommands of
      * {@code onlink authority} are skipped: they take no agent settings, and AuthorityCommandTest uses all their flags.
      *
-     * <p>A command that overlooks the unknown flag must not change this machine either. {@code names} and
+     * <p>A command that overlooks the unknown flag must not change this machine either. The commands {@code names} and
      * {@code forget} need a running agent, and find none. {@code set} and {@code unset} get a temporary settings file
      * and {@code --dry-run}. {@code bridge} finds neither settings nor state files.
      */
@@ -86,7 +86,7 @@ class ReleasedNamesTest {
                         });
                 arguments.add(flag);
                 if (line.matches("onlink (set|unset) --config")) {
-                    // Without a settings file, these commands end before they look at their flags.
+                    // Without a settings file, "onlink set" and "onlink unset" end before they look at their flags.
                     arguments.add(settings.toString());
                 } else if (flag.equals("-c")) {
                     arguments.add("1");
@@ -97,7 +97,7 @@ class ReleasedNamesTest {
                                     : directory.resolve("value").toString());
                 }
                 arguments.add("--never-released=1");
-                // With --json, the error is printed a second time as a JSON object, so lines that start with "{" are
+                // With --json, a command repeats its error message as a JSON object, so lines that start with "{" are
                 // skipped.
                 assertThat(run(arguments, ExitException.CONFIG).lines())
                         .filteredOn(error -> error.contains("no such flag") && !error.startsWith("{"))
@@ -116,7 +116,10 @@ class ReleasedNamesTest {
         assertThat(names).containsAll(Released.names("commands.txt"));
     }
 
-    /** Adds to {@code names} the command {@code onlink WORDS}, and the options and subcommands that its help lists. */
+    /**
+     * Adds to {@code names} the {@code onlink} subcommand that {@code words} spell, and the options and subcommands
+     * that its help lists.
+     */
     private void addCommand(List<String> names, List<String> words) {
         // The output of --help lists the options, then the subcommands in groups with headings, and then examples.
         String[] help = help(words).split("\nExamples:\n", 2)[0].split("\n\n[A-Z][a-z ]+:\n", 2);

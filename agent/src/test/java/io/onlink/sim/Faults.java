@@ -63,8 +63,8 @@ final class Faults {
 
     /**
      * Switches a host off, restarts all other agents, and then starts a new host. A host derives its preferred subnet
-     * from the hash of its name, and all names have the same hash here, so the new host tries to take the subnet of the
-     * host that is off.
+     * from the hash of its name, and all names have the same hash in this scenario, so the new host tries to take the
+     * subnet of the host that is off.
      */
     private void newHostDuringOutage() {
         SimHost off = world.hosts().get(1);

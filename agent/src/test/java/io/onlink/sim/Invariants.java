@@ -25,65 +25,78 @@ import java.util.TreeMap;
  * The "guard" is the packet filter for tunnel traffic. A "carrier" is a tunnel type (IPIP, UDP, WireGuard), and a
  * "standby route" serves only to probe a tunnel type that is not in use. A "placeholder" is the dummy address that
  * identifies a host behind shared NAT. A "lasting" host is not ephemeral. The setting {@code hold} is the time for
- * which routes to a lost peer are kept.
+ * which routes to a lost peer are kept. A "false message" is gossip forged by a malicious member. "At the end" means at
+ * the end of the simulation.
  *
  * <p>I2, I8 and I13 check the rules in the comment of {@link io.onlink.core.mesh.member.PeerState}. I2 checks that
  * routes to a peer are removed in time, and I8 checks that they are not removed too early.
  *
  * <ul>
  *   <li>I1: two hosts have exactly the routes to one another after they have been healthy, and connected with one
- *       another and with one seed, for 30 s. After a fault of the kernel the limit is 35 s, which includes a resync.
- *       Drift of these routes is repaired within 3 s. An agent that has not reached any seed takes every route with
- *       Onlink's mark for one of its previous run, and keeps it.
+ *       another and with one gossip seed, for 30 s. After a fault of the kernel the limit is 35 s, which includes one
+ *       periodic comparison of the kernel with the wanted routes. If another program changes these routes, they are
+ *       repaired within 3 s. An agent that has not reached any seed assumes that each route marked as Onlink's stems
+ *       from its previous run, and keeps that route.
  *   <li>I2: a host has no route to a peer that has been without power or unreachable for 15 s. It has no route to a
- *       peer that left 10 s ago and was reachable then. Neither applies to an observer that was connected with no other
+ *       peer that left 10 s ago and was reachable then. Neither rule applies to a host that was connected with no other
  *       host in that time. A host has no route to a peer whose agent has ended and whose tunnel does not answer, after
- *       {@code hold} (60 s) and 30 s.
- *   <li>I3: no write of an agent changes another program's route, even when the agent leaves.
+ *       {@code hold} (60 s) plus 30 s.
+ *   <li>I3: an agent never changes another program's route, even when it leaves the mesh.
  *   <li>I4: routes to a prefix that a host owns, or to a part of one, never form a loop. Routes to a prefix that only
  *       malicious members claim form no loop 30 s after the last false message, among hosts that have been healthy and
  *       connected for that time.
  *   <li>I5: no agent installs a route that overlaps its own subnets or the underlay, or that is outside the overlay.
- *   <li>I6: the guard is installed before any change that lets packets in. It admits the source of a route before the
- *       route is added and until after it is removed. It is repaired within 3 s. At the end it admits the sources of
- *       the routes and no others. All this holds for each carrier and for standby routes. A carrier's link or UDP port
- *       has its rule before it exists and until it is gone.
- *   <li>I7: a kill changes nothing in the kernel, and an agent that has ended writes nothing.
+ *   <li>I6: the guard is installed before any change that lets packets in. It admits packets from a route's destination
+ *       prefix before the route is added and until after the route is removed. The guard is repaired within 3 s. At the
+ *       end it admits packets from the routed prefixes and no others. All this holds for each carrier and for standby
+ *       routes. The guard's rule for a carrier's link or UDP port is in place before the link or port exists and until
+ *       it is gone.
+ *   <li>I7: killing an agent changes nothing in the kernel, and neither does an agent that has ended.
  *   <li>I8: no agent removes a route to a host that has power, has not left, and has been reachable ever since gossip
- *       lost it, while at most 5 % of packets are lost and one uplink delays them by at most 3 s. The route stays while the peer's tunnel answers, if the agent
- *       has heard of the peer or has it in its state directory. In all other cases it stays for at least {@code hold}
- *       less 5 s. A route that exists only because of a false claim does not count.
- *   <li>I9: no agent's loop spins, and false messages never make it hold more than {@value #MAX_MEMBERS} members.
- *   <li>I10: nothing is written later than {@code hold} and 45 s after the last fault, also no IPsec state or policy.
- *       The exception is closing a UDP port, which waits for six minutes after its last use. A host that chooses its subnet
- *       after the last fault has that time from its choice on, because its agent starts only then.
+ *       stopped listing it as alive, while at most 5 % of packets are lost and one uplink delays them by at most 3 s.
+ *       The route stays while the peer's tunnel answers, if the agent has heard of the peer or has it in its state
+ *       directory. In all other cases it stays for at least {@code hold} less 5 s. A route that exists only because of
+ *       a false claim does not count.
+ *   <li>I9: no agent's loop spins, and false messages never make an agent list more than {@value #MAX_MEMBERS} members.
+ *   <li>I10: no agent changes its kernel, including IPsec states and policies, later than {@code hold} plus 45 s after
+ *       the last fault. The exception is closing a UDP port, which happens six minutes after the port's last use. For a
+ *       host that chooses its subnet after the last fault, the limit counts from that choice, because its agent starts
+ *       only then.
  *   <li>I11: at the end all agents, if there are at least two, have equal views and are ready. They have exactly the
- *       routes to each other and to hosts without an agent whose tunnels answer. An absent host may have a route to its tunnel address.
+ *       routes to each other and to hosts without an agent whose tunnels answer. They may also have a route to the
+ *       tunnel address of an absent host.
  *   <li>I12: while no path is cut, the first view that an agent considers complete contains every agent that has been
- *       healthy. In a run with false messages it may take a second longer: a member may have refuted so many reports
- *       that the agent asks it directly instead of trusting others.
- *   <li>I13: a host that hears no other one, and has routes to four peers or more, removes none.
- *   <li>I14: no host chooses a subnet that another one has, or that a third one routes, if they have been connected for
- *       10 s. Hosts that were not connected may choose the same; then one of them gives it up.
+ *       healthy. In a run with false messages a member may appear in the view a second later: it may have refuted so
+ *       many reports about itself that the agent asks it directly instead of trusting others.
+ *   <li>I13: a host that hears from no other host, and has routes to four peers or more, removes no route.
+ *   <li>I14: no host chooses a subnet that another host has or routes, if the two have been connected for 10 s. Hosts
+ *       that were not connected may choose the same subnet; then one of them gives it up.
  *   <li>I15: with {@code encrypt: require}, a packet for a subnet that the host has routed to its owner never leaves
- *       unencrypted: the outer packets of each route meet a policy that encrypts or blocks, and without a route there is
- *       an unreachable one. After a reboot this holds from the agent's start. It ends when the host leaves.
- *   <li>I16: at the end each pair of agents is on its best carrier, and packets pass in both directions. If both
- *       encrypt, these are encrypted and others are dropped. If one requires encryption and the other has it off, none
- *       passes. No link is left without a route, unless its peer has no agent.
- *   <li>I17: in a run with broken pairs, no packet loops. In its last 30 s, packets pass between all hosts that reach each other or
- *       have a common neighbour that relays, and only the latter use a relay. Around a hub without other faults, nobody is declared dead.
- *       Such a run checks I3 to I7, I9 and I15 besides.
- *   <li>I18: with shared NAT, I17 holds too. Nothing is sent to a placeholder, and each placeholder that is a gateway has an
- *       unreachable route. Without faults, no route is removed, and no change counts as drift.
- *   <li>I19: a host that has lost its routes in an outage has them again 30 s after its end, even while its agent is stopped or paused.
- *       The outage must be shorter than nine minutes, and the observer's agent must not restart.
- *   <li>I20: a host that returns has its subnet. No other host chooses that subnet meanwhile, if it is connected with a host that
- *       has routed the subnet and has kept its state. This does not hold after false messages, or for a subnet that two hosts have had.
- *   <li>I21: 20 s after the network is whole again, all agents agree on which hosts the mesh expects back. They expect
- *       each lasting host that runs or has died. They do not expect a host that has left, was forgotten or removed, or
- *       whose address a lasting host has. They reserve the subnets of each dead host, and list it for monitoring.
- *       An agent is exempt for the events that happen while its own host is out of the mesh.
+ *       unencrypted: the outer packets of each route match an IPsec policy that encrypts or blocks, and a subnet
+ *       without a tunnel route has a route of type {@code unreachable}. This holds until the host leaves the mesh, and
+ *       after a reboot from the agent's start.
+ *   <li>I16: at the end each pair of agents uses the most preferred carrier that their settings and the network allow,
+ *       and packets pass in both directions. If both agents encrypt, their packets are encrypted and unencrypted ones
+ *       are dropped. If one requires encryption and the other has it off, no packet passes. No tunnel link is left
+ *       without a route, unless its peer has no agent.
+ *   <li>I17: in a run in which some pairs of hosts have no direct path, no packet loops. In the run's last 30 s,
+ *       packets pass between all hosts that reach each other or have a common neighbour that relays, and only hosts
+ *       that do not reach each other use a relay. If all hosts reach only one hub host and there are no other faults,
+ *       no host is declared dead. Runs with missing direct paths also check I3 to I7, I9 and I15.
+ *   <li>I18: I17 also holds if hosts share a NAT router. Nothing is sent to a placeholder, and each placeholder that is
+ *       a gateway has a route of type {@code unreachable}. Without faults, no route is removed, and no agent mistakes
+ *       its own change for that of another program.
+ *   <li>I19: if a host has removed its routes to a peer during an outage, it has them again 30 s after the outage ends,
+ *       even while the peer's agent is stopped or paused. The outage must be shorter than nine minutes, and the host's
+ *       own agent must not restart.
+ *   <li>I20: a host that returns after an absence still has its subnet. No other host chooses that subnet meanwhile, if
+ *       the choosing host is connected with a host that has routed the subnet and has kept its state files. This does
+ *       not hold after false messages, or for a subnet that two hosts have had.
+ *   <li>I21: 20 s after all network faults have ended, all agents agree on which hosts they expect in the mesh. They
+ *       expect each lasting host that runs or has died. They do not expect a host that has left, was dropped by
+ *       {@code onlink forget} or {@code onlink remove}, or whose address another lasting host has taken over. They
+ *       reserve the subnets of each dead host, and list it for monitoring. An agent need not know of events that happen
+ *       while its own host is out of the mesh.
  * </ul>
  */
 final class Invariants {
@@ -162,8 +175,8 @@ final class Invariants {
     }
 
     /**
-     * Checks invariant I12: when the agent of {@code host} first considers its list of members complete, the list
-     * ({@code known}) contains all healthy peers.
+     * Checks invariant I12: when the agent of {@code host} first believes that it knows all members, its list of
+     * members ({@code known}) contains each peer whose agent has run without a pause for 30 s.
      */
     void firstCompleteView(SimHost host, Set<NodeName> known) {
         if (!world.plan().broken() && world.network().isConnectedFor(RECOVERY)) {
@@ -451,7 +464,7 @@ final class Invariants {
         }
         long downFor = peer.agentHealth.unhealthyFor(now());
         // A host that was cut off from the peer from the peer's last start until the peer left the mesh does not know
-        // of the leave. It still has the advertisement from the peer's previous run.
+        // that the peer left. It still has the advertisement from the previous run of the peer's agent.
         boolean knowsOfLeave =
                 peer.left && agentOf(host).knowsBoot(peer.leftBoot) && couldPassOnLeave(host, peer, downFor + RECOVERY);
         boolean silent = durationOf(silentSince, host, peer) > DETECTION;
@@ -464,7 +477,8 @@ final class Invariants {
                 && host.agentHealth.healthyFor(now()) > bound + HOLD
                 && agentOf(host).completeFor() > bound + HOLD
                 // An agent that started after the peer left the mesh does not know that the peer left. Its time limit
-                // for removing the routes to the peer starts only when it no longer considers its own host isolated.
+                // for removing the routes to the peer starts only when it no longer considers its own host cut off from
+                // the mesh.
                 && (agentOf(host).completeFor() > downFor || agentOf(host).notIsolatedFor() > bound + HOLD);
         boolean noFalseMessage = sinceFalseMessage() > bound + HOLD + RECOVERY;
         if (expired && hasRoute && steady && noFalseMessage && !mayBeIsolated(host, peer, bound)) {
@@ -477,7 +491,7 @@ final class Invariants {
 
     /**
      * Returns whether {@code routes}, the routes of {@code host}, send {@code subnet} to a host that also has this
-     * subnet, and that gossip reports as alive or lost so recently that routes to it may still be kept.
+     * subnet, and that is listed as alive by gossip, or was listed so recently that routes to it may still be kept.
      */
     private boolean isHeldForFormerOwner(SimHost host, Prefix subnet, Map<Prefix, Ipv4> routes) {
         return world.hosts().stream()
@@ -556,7 +570,8 @@ final class Invariants {
 
     /**
      * Returns whether this host, the only one whose agent still runs, may keep its routes to dead peers. An agent that
-     * has lost three peers at once or has just started cannot tell dead peers from its own isolation.
+     * has lost contact with three peers at once, or has just started, cannot tell whether the peers are dead or its own
+     * host is cut off.
      */
     private boolean mayAssumeIsolation(SimHost host) {
         SimAgent agent = agentOf(host);
@@ -564,9 +579,10 @@ final class Invariants {
     }
 
     /**
-     * Returns whether {@code dst} is a subnet of {@code peer}, or {@code host} attributes it to a false advertisement
-     * that also covers the tunnel address of {@code peer}. The kernel of {@code peer} answers liveness probes for such
-     * an advertisement too, and {@code peer} cannot refute it while its agent is not running.
+     * Returns whether {@code dst} is a subnet of {@code peer}, or whether {@code host} has {@code dst} from a forged
+     * advertisement whose subnets also cover the tunnel address of {@code peer}. The kernel of {@code peer} then
+     * answers the liveness probes to the forged host too, and {@code peer} cannot dispute the advertisement while its
+     * agent is not running.
      */
     private static boolean isClaimedFor(SimHost host, SimHost peer, Prefix dst) {
         NodeName owner = host.kernel.gateways().keySet().stream()

@@ -27,14 +27,14 @@ final class LifeChecks {
     private final Set<NodeName> names = new TreeSet<>();
 
     /**
-     * Each host maps to the names of the hosts whose membership it cannot know, because it was not running when their
-     * membership changed or has lost its state files since.
+     * For each host, this map names the other hosts of which it cannot know whether they belong to the mesh: its agent
+     * was not running when they joined or went away, or it has lost its state files since.
      */
     private final Map<SimHost, Set<NodeName>> missed = new HashMap<>();
 
     /**
-     * The hosts with these names have run, died, left, or been removed, forgotten or replaced since {@link #check} last
-     * ended.
+     * The hosts with these names have run an agent, died, left the mesh, or been replaced, or may have been affected by
+     * {@code onlink remove} or {@code onlink forget}, since {@link #check} last ended.
      */
     private final Set<NodeName> changed = new HashSet<>();
 
@@ -60,8 +60,8 @@ final class LifeChecks {
     }
 
     /**
-     * Records that {@code onlink forget} has made the mesh stop waiting for all dead hosts. The command asks every
-     * member which hosts it still waits for, so it also corrects a running member whose list was out of date.
+     * Records that {@code onlink forget} has made the mesh stop expecting any dead host to return. The command asks
+     * every member which hosts it still expects, so it also corrects a running member whose list was out of date.
      */
     void allAreForgotten() {
         changed.addAll(names);

@@ -157,8 +157,8 @@ final class Lives {
 
     private void remove(SimHost host) {
         world.log(() -> "onlink remove " + host);
-        // The host is marked as having left the mesh, so that the invariant checks let its peers remove their routes to
-        // it.
+        // An expelled host counts as having left the mesh, so that the invariant checks let its peers remove their
+        // routes to it.
         host.left = true;
         host.leftAt = world.time().now();
         banned.add(host);

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * @param auto If true, all hosts choose their subnets themselves.
  * @param broken If true, some pairs of hosts lose their direct path for good, and other hosts relay their packets; see
  *     {@link BrokenPairs}.
- * @param nat If true, the direct paths are missing because hosts are behind NAT routers; see {@link HomeRouters}.
+ * @param nat If true, some pairs of hosts have no direct path because of NAT routers; see {@link HomeRouters}.
  */
 record Plan(
         long seed, int hosts, int seedHosts, long faultPeriod, long length, boolean auto, boolean broken, boolean nat) {

@@ -53,9 +53,9 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This class simulates an agent process from its start to its exit. The route loop and the gossip protocol share one
- * thread. The agent's clock starts at a random value. Input that arrives while the process is paused is queued, as it
- * would be in the kernel.
+ * This class simulates an agent process from its start to its exit. The loop that reconciles the kernel's routes and
+ * the gossip protocol share one thread. The agent's clock starts at a random value. Input that arrives while the
+ * process is paused is queued, as it would be in the kernel.
  */
 final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Listener {
     /** A socket buffers this many datagrams for a paused process. */
@@ -67,7 +67,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     /** A state file is written this many nanoseconds after the first unsaved change of its content. */
     private static final long WRITE_DELAY = 5 * VirtualTime.SECOND;
 
-    /** One round of the route loop takes a random time between this many nanoseconds and {@link #MAX_PASS}. */
+    /** Reconciling the routes once takes a random time between this many nanoseconds and {@link #MAX_PASS}. */
     private static final long MIN_PASS = VirtualTime.MILLI;
 
     private static final long MAX_PASS = 6 * VirtualTime.MILLI;
@@ -170,8 +170,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Starts gossip and the route loop, and first creates the tunnel link unless the agent only looks for a free
-     * subnet. Returns false if the setup of the kernel fails.
+     * Creates the tunnel link, unless the agent only looks for a free subnet, and then starts gossip and the loop that
+     * reconciles the routes. Returns false if the setup of the kernel fails.
      */
     boolean start() {
         if (!protect()) {
@@ -200,8 +200,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Installs the routes of type {@code unreachable} and sets up IPsec, as a real agent does before it creates the
-     * tunnel link. Returns false if a kernel request fails.
+     * Installs routes of type {@code unreachable} for the stored subnets of peers and sets up IPsec, as a real agent
+     * does before it creates the tunnel link. Returns false if a kernel request fails.
      */
     private boolean protect() {
         try {
@@ -250,7 +250,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return register;
     }
 
-    /** Wakes the route loop, for example when the result of a probe or the encryption state of a peer has changed. */
+    /**
+     * Makes the agent reconcile its routes, for example when the result of a probe or the encryption state of a peer
+     * has changed.
+     */
     void pathsChanged() {
         agent.pathsChanged();
         schedulePass(0);
@@ -316,8 +319,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Returns whether the agent's advertisement has a seniority: a number that tells which of two hosts with the same
-     * subnet advertised it first.
+     * Returns whether the agent's advertisement has a seniority. If two hosts advertise the same subnet, their
+     * seniority numbers tell which host did so first.
      */
     boolean ranked() {
         return ranked;
@@ -335,12 +338,12 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return alive.size();
     }
 
-    /** Returns whether the agent has considered its list of members complete at any time since its start. */
+    /** Returns whether the agent has believed that it knows all members of the mesh at any time since its start. */
     boolean isComplete() {
         return completeAt != Long.MAX_VALUE;
     }
 
-    /** Returns the time since the agent first considered its list of members complete, or -1 if it never has. */
+    /** Returns the time since the agent first believed that it knows all members of the mesh, or -1 if it never has. */
     long completeFor() {
         return isComplete() ? world.time().now() - completeAt : -1;
     }
@@ -389,8 +392,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Receives a gossip message. It is dropped if {@code to} has the boot id of another run of the agent, because a
-     * real agent could not decrypt it.
+     * Receives a gossip message. A message that is addressed to another run of the agent, as the boot id in {@code to}
+     * shows, is dropped, because a real agent could not decrypt it.
      */
     void receive(Contact to, Contact from, Message message) {
         if (to.boot() != 0 && to.boot() != boot()) {
@@ -502,8 +505,9 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Returns a future that never completes. Liveness probes use this TCP connection only as a fallback for blocked
-     * ICMP errors. No simulated firewall blocks those, so the probes must succeed without it.
+     * Returns a future that never completes. A real agent opens a TCP connection here, which its liveness probes need
+     * only if a firewall blocks ICMP errors. No simulated firewall does that, so the probes must succeed without the
+     * connection.
      */
     @Override
     public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
@@ -556,9 +560,9 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Returns the nanoseconds since gossip lost the named peer. If gossip never reported the peer, the time counts from
-     * the agent's start for a peer in the on-disk peer cache, and otherwise from when the agent first had a complete
-     * list of members. The result is negative if the peer is alive or this count has not begun.
+     * Returns the nanoseconds since gossip stopped listing the named peer as alive. If gossip never reported the peer,
+     * the time counts from the agent's start for a peer in the on-disk peer cache, and otherwise from when the agent
+     * first had a complete list of members. The result is negative if the peer is alive or this count has not begun.
      */
     long lostFor(NodeName name) {
         return world.time().now() - lostAt.getOrDefault(name, knows(name) ? startedAt : completeAt);
@@ -572,7 +576,10 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
                 || cachedPeers.stream().anyMatch(peer -> peer.name().equals(name));
     }
 
-    /** Returns whether gossip has reported, since this agent's start, an agent run with the boot id {@code other}. */
+    /**
+     * Returns whether gossip has reported, since this agent's start, a member with the boot id {@code other}. A boot id
+     * identifies one run of an agent.
+     */
     boolean knowsBoot(long other) {
         return knownBoots.contains(other);
     }
@@ -600,8 +607,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Returns whether the route to {@code dst} must stem from the advertisement of a host other than {@code node}: the
-     * agent does not know {@code node}, yet has added that route or has {@code dst} in its on-disk peer cache.
+     * Returns whether the route to {@code dst} must stem from the advertisement of a host other than {@code node}: this
+     * agent has never heard of {@code node}, yet has added that route or has {@code dst} in its on-disk peer cache.
      */
     boolean isFromOtherClaim(Prefix dst, NodeName node) {
         return !knows(node)
@@ -611,7 +618,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     /**
      * Returns whether a member other than {@code node} advertises {@code nodeIp} as its underlay address, or still did
-     * so after gossip lost {@code node}.
+     * so after gossip stopped listing {@code node} as alive.
      */
     boolean knowsOtherNodeAt(Ipv4 nodeIp, NodeName node) {
         return everAlive.stream()
@@ -669,7 +676,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Schedules the next round of the route loop in {@code nanos} nanoseconds, unless a round is due earlier. A random
+     * Schedules the next reconciliation of the routes in {@code nanos} nanoseconds, unless one is due earlier. A random
      * latency is added, as when a real thread wakes up.
      */
     private void schedulePass(long nanos) {

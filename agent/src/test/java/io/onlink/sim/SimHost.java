@@ -47,8 +47,8 @@ final class SimHost {
     final HealthTimer agentHealth = new HealthTimer(false);
 
     /**
-     * This timer measures how long the agent has run without being paused. Unlike {@link #agentHealth}, it ignores the
-     * restart that follows the automatic choice of a subnet.
+     * This timer measures how long the agent has run without being paused. Unlike {@link #agentHealth}, it keeps
+     * counting when the agent restarts to use a subnet that it has just chosen.
      */
     final HealthTimer processHealth = new HealthTimer(false);
 
@@ -62,8 +62,8 @@ final class SimHost {
     final Setup setup;
 
     /**
-     * This list stands in for the state file with the peers' subnets, which get routes of type {@code unreachable}.
-     * Simulated disk faults do not affect it.
+     * This list stands in for the state file of the peers' subnets for which the agent installs routes of type {@code
+     * unreachable}. Simulated disk faults do not affect the list.
      */
     List<Prefix> storedSubnets = List.of();
 
@@ -83,7 +83,7 @@ final class SimHost {
     /** If this flag is set, the host has been taken out of the mesh for good, and its agent never starts again. */
     boolean removed;
 
-    /** If this flag is set, the agent's next start uses the subnet that the agent has just chosen. */
+    /** This flag is set if the agent has just chosen a subnet, so that its next start does not look for one again. */
     private boolean chosen;
 
     /** If this flag is set, the agent chooses another subnet at its next start. */
@@ -103,7 +103,9 @@ final class SimHost {
     /** The host last left the mesh, or was expelled by {@code onlink remove}, at this virtual time. */
     long leftAt = Long.MIN_VALUE / 2;
 
-    /** This boot id identifies the run of the agent that last left the mesh from this host. */
+    /**
+     * This is the boot id, which identifies one run of an agent, that this host's agent had when it last left the mesh.
+     */
     long leftBoot;
 
     /** The agent's last pause began at this virtual time, and ended at {@link #resumedAt}. */
@@ -236,7 +238,10 @@ final class SimHost {
         world.network().hostChanged(this);
     }
 
-    /** Runs {@code onlink agent}. Does nothing if an agent is already running or the host cannot run an agent. */
+    /**
+     * Runs {@code onlink agent}. Does nothing if an agent is already running or the host is off, out of the mesh for
+     * good, or not yet added to the simulation.
+     */
     void start() {
         if (!power || removed || !delivered || agent != null) {
             return;

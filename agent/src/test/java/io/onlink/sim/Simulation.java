@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>SEEDS is the number of random seeds, FROM is the first seed, and HOSTS is the maximum number of hosts, 50 by
  * default. HOSTS 0 selects the short simulations of the unit tests. With {@code auto}, the hosts choose their subnets.
- * With {@code broken}, some pairs of hosts never reach each other directly. If SEEDS is 1, all events are printed.
+ * With {@code broken}, some pairs of hosts never reach each other directly. The other modes run the plans of the same
+ * names in {@link Plan}. If SEEDS is 1, all events are printed.
  */
 public final class Simulation {
     static final int MAX_HOSTS = 50;

@@ -88,7 +88,8 @@ public final class HostCommands {
     public static int bridge(Invocation call) throws ConfigException, ExitException {
         Config config = BootSettings.read(
                 call.flags(), call.environment(), call.streams().err()::println);
-        // The access rules come first, so that containers and virtual machines never get an unprotected bridge.
+        // The packet filter rules that limit access from the mesh are installed before the bridge is created, so that
+        // containers and virtual machines never get an unprotected bridge.
         EarlyAccess.write(config);
         call.out().println(EarlyBridge.create(config));
         Optional<EarlyWorkloads> workloads = EarlyWorkloads.read(config.stateDir());
@@ -150,8 +151,8 @@ public final class HostCommands {
     }
 
     /**
-     * Checks the files that the settings name, and warns if {@code encrypt: require} would block the traffic to some
-     * peers. Returns the exit status of {@code onlink config}.
+     * Checks the key and credential files that the settings refer to, and warns if {@code encrypt: require} would block
+     * the traffic to some peers. Returns the exit status of {@code onlink config}.
      */
     private static int check(Config config, Invocation call, Outcome outcome) {
         List<String> problems = ConfigFileCheck.problems(config);
@@ -228,7 +229,8 @@ public final class HostCommands {
             for (Path file : HostNames.files(agent.runDir())) {
                 HostFiles.delete(file);
             }
-            // An agent with another run directory may share the disk with the systemd service, whose files must stay.
+            // The following host-wide files belong to the agent of the systemd service. They must stay when this
+            // command cleans up after a second agent, which has its control socket in another directory.
             if (agent.isDefault()) {
                 Containers.needResolver().forEach(reason -> System.err.println("onlink: warning: " + reason));
                 ResolverService.remove();

@@ -143,7 +143,10 @@ public final class DoctorChecks {
         unjudged("forwarding, firewall, routes and workloads, because they depend on the node IP and the settings");
     }
 
-    /** Returns the node IP that is set, or that the agent would detect. Host names of seeds are not resolved. */
+    /**
+     * Returns this host's underlay address, as configured or as the agent would detect it from the route to a seed (a
+     * host to contact for joining the mesh). Seeds that are given by host name are ignored.
+     */
     private static Optional<Ipv4> nodeIp(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
         Ipv4 target = config.seeds().stream()
                 .flatMap(seed -> seed.address().stream())
@@ -158,7 +161,7 @@ public final class DoctorChecks {
                 : source;
     }
 
-    /** Returns the node IP that is set, or that the agent would detect. Opens its own connection to the kernel. */
+    /** Returns this host's underlay address, as configured or as the agent would detect it from the kernel's routes. */
     public static Optional<Ipv4> nodeIp(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             return nodeIp(config, kernel.dump(), kernel);
@@ -167,7 +170,7 @@ public final class DoctorChecks {
         }
     }
 
-    /** Returns the name of the link that has the node IP, or an empty string if there is no such link. */
+    /** Returns the name of the link that has this host's underlay address, or an empty string if no link has it. */
     public static String underlay(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             Dump dump = kernel.dump();
@@ -253,8 +256,8 @@ public final class DoctorChecks {
     }
 
     /**
-     * Checks that the packet filter for tunnel traffic can be used. Returns whether that filter is turned off or also
-     * supports tunnel types other than plain IPIP.
+     * Checks that Onlink's packet filter for tunnel traffic can be used. Returns whether tunnel types other than plain
+     * IPIP may be used, which requires that the filter supports them or is turned off.
      */
     private boolean checkGuard() throws ExitException {
         if (config.guard() == Config.PacketGuard.OFF) {
@@ -282,8 +285,8 @@ public final class DoctorChecks {
         boolean managed = Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
                 .output()
                 .matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*");
-        // If another program has configured the link, the finding is a note and not an error, so that 'onlink doctor
-        // --fix' leaves the link alone.
+        // If another program has configured the link, the problem is reported as a note and not as an error. 'onlink
+        // doctor --fix' acts only on errors, so it then leaves the link alone.
         boolean stays = (file.isPresent() || managed) && NetworkManagers.isConfigured(link, config, kernel);
         String advice = stays
                 ? "Onlink leaves the link as it is. Once only Onlink needs it (see docs/takeover.md), run"
@@ -295,8 +298,9 @@ public final class DoctorChecks {
                     + ", so systemd-networkd removes the mesh's addresses and routes when it starts";
             String command = "printf '[Match]\\nName=" + pattern + "\\n[Link]\\nUnmanaged=yes\\n' > "
                     + "/etc/systemd/network/00-" + name + ".network; networkctl reload";
-            // If a networkd file configures this link by name, the advice is not to make the link unmanaged: networkd
-            // would then remove the addresses from that file, and with them all routes over the link.
+            // If a systemd-networkd file configures this link by name, the user is advised to set KeepConfiguration.
+            // Marking the link as unmanaged would make networkd remove the addresses that the file assigns, and with
+            // them all routes over the link.
             problems.add(
                     files.contains(file.get())
                             ? Code.NETWORKD.note(text).advise(KEEP_CONFIGURATION)
@@ -335,8 +339,9 @@ public final class DoctorChecks {
         for (Problem problem : new HostWatch(kernel, links, carriers, config).check(dump, hops, facts, true)) {
             // Disabled forwarding is no problem if the agent is allowed to enable it.
             if (problem.code() != Code.FORWARDING || !config.ipForward() || !ProcFiles.isWritable()) {
-                // A firewall that accepts only replies lets tunnel traffic in only while the agents probe each other.
-                // So such a firewall is an error if the settings turn probes off.
+                // A stateful firewall that accepts only replies lets tunnel traffic in only while the agents' periodic
+                // probe packets keep its state alive. So such a firewall is an error if the settings turn these probes
+                // off.
                 boolean counts = problem.code().label().equals(Code.FIREWALL_INPUT.label()) && !config.probe();
                 problems.add(
                         counts
@@ -350,9 +355,9 @@ public final class DoctorChecks {
     }
 
     /**
-     * Describes the NAT between this host and a peer. If this host shares a NAT's public address with other hosts, even
-     * a peer in the same private network is treated as being across that NAT, because WireGuard reaches such a peer
-     * from any source address.
+     * Returns which of this host and {@code peer} are behind a NAT whose public address several hosts share. If this
+     * host is, even a peer in the same private network is treated as being outside the NAT, because WireGuard reaches
+     * such a peer from any source address.
      */
     private SharedNat natTo(Advertisement peer) {
         if (peer.hasPlaceholder()) {
@@ -433,7 +438,7 @@ public final class DoctorChecks {
         return (config.dns() && ResolverService.retry()) || cni || !safe.isEmpty();
     }
 
-    /** Returns whether the systemd service is installed and uses these settings. */
+    /** Returns whether the agent's systemd service is installed and reads the settings file of {@code config}. */
     private static boolean isService(Config config) {
         return config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString()) && Service.isInstalled();
     }

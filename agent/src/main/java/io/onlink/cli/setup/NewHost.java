@@ -33,7 +33,7 @@ import java.util.Optional;
  * written, and the start of the agent.
  */
 final class NewHost {
-    /** An agent that restarts without systemd may lack its control socket for this long. */
+    /** When an agent restarts without systemd, commands wait up to this long for its control socket to answer again. */
     static final Duration RESTART = Duration.ofSeconds(30);
 
     private final Invocation call;
@@ -65,8 +65,9 @@ final class NewHost {
     }
 
     /**
-     * Turns the mesh's DNS off on this host if dnsmasq cannot run here, unless the user has given the setting dns or
-     * dhcp. Joining must work on such a host too, and with DNS on, peers and containers would query a closed port.
+     * Turns Onlink's DNS server (dnsmasq) off on this host if it cannot run here, unless the user has explicitly set
+     * {@code dns} or {@code dhcp}. Joining the mesh must work on such a host too, and with {@code dns} on, peers and
+     * containers would query a closed port.
      */
     void leaveOutImpossibleDns() throws ConfigException {
         if (!settings.isGiven(Setting.DNS) && !settings.isGiven(Setting.DHCP)) {
@@ -79,8 +80,9 @@ final class NewHost {
     }
 
     /**
-     * Names this host's private network after this host's public IP, if the settings give that IP as an address. The
-     * first host that is set up in a private network chooses the network's name.
+     * Uses the setting {@code public-ip}, if it is an explicit address, as the default of {@code private-network}. That
+     * setting is a name by which hosts recognize that they are in the same private network. The first host that is set
+     * up in such a network chooses the name.
      */
     void nameNetwork() {
         settings.values(Setting.PUBLIC_IP).stream()
@@ -111,8 +113,8 @@ final class NewHost {
             problems = preflight.check(config, service);
         }
         problems.stream()
-                // With the systemd service, errors about systemd-networkd and NetworkManager are not printed, because
-                // start() tells both to ignore the mesh's links.
+                // If the agent will run as a systemd service, errors about systemd-networkd and NetworkManager are not
+                // printed, because start() tells both programs to ignore the mesh's links.
                 .filter(problem -> !service
                         || problem.isNote()
                         || (problem.code() != Code.NETWORKD && problem.code() != Code.NETWORKMANAGER))
@@ -132,14 +134,14 @@ final class NewHost {
     }
 
     /**
-     * Offers to open the firewall for settings that need more ports than {@link #check} has opened. A user who has
-     * declined the first offer is not asked again.
+     * Offers to open the additional firewall ports that {@code config} needs, after {@link #check} has opened the ports
+     * for earlier settings. A user who has declined the offer in {@link #check} is not asked again.
      */
     void offerFirewallAgain(Config config) throws ExitException {
         offerFirewall(config, openedFirewall);
     }
 
-    /** Records that an agent is restarting, so it counts as running while its control socket is missing. */
+    /** Tells {@link #start} to wait for a restarting agent instead of starting a new one. */
     void agentRestarts() {
         restarting = true;
     }

@@ -91,8 +91,9 @@ public final class NetworkManagers {
     }
 
     /**
-     * Writes the script with which {@code onlink reset} or a purge of the package deletes the files that mark Onlink's
-     * links as unmanaged. The script also deletes files with the same name pattern that the user has written.
+     * Writes the script with which {@code onlink reset} or a purge of Onlink's package deletes the files that mark
+     * Onlink's links as unmanaged. The script deletes every {@code 00-onlink-*.network} of systemd-networkd and every
+     * {@code onlink-*.conf} of NetworkManager under /etc, even if the user has written the file.
      */
     public static void noteUndo() throws ExitException {
         Undo.note(UNDO, """

@@ -165,9 +165,9 @@ public final class Service {
     }
 
     /**
-     * Returns the path and content of each systemd configuration file that the service needs to write the CNI
-     * directory. If the agent chooses its subnet itself, these files also make each boot delete Onlink's CNI
-     * configuration, so that containers wait until the agent has a subnet.
+     * Returns the path and content of each systemd configuration file that lets the agent's service write to the
+     * directory for CNI configurations, such as /etc/cni/net.d. If the agent chooses its subnet itself, these files
+     * also make each boot delete Onlink's CNI configuration, so that containers wait until the agent has a subnet.
      */
     private static Map<Path, String> cniFiles(Config config) {
         Path directory = config.cni().orElse(null);
@@ -196,8 +196,8 @@ public final class Service {
     }
 
     /**
-     * Lets the service write the CNI directory, through a new Unix group. Restarts a running agent, so that its process
-     * gets that group.
+     * Lets the agent's systemd service write to the directory for CNI configurations, through a new Unix group.
+     * Restarts a running agent, so that its process gets that group.
      */
     public static void allowCni(Config config) throws ExitException {
         if (!lacksCniFiles(config)) {

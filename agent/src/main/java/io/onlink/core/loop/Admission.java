@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This class decides which advertisements (a host's name, address and subnets) from gossip are valid, and gives them to
- * the {@link MemberTable}. An advertisement must pass the {@link NodeKeyCheck}. It must not come from an earlier run of
- * this agent, or from a new host with a name that is in use. Only the agent's main thread uses this class.
+ * the {@link MemberTable}. An advertisement must pass the check against impersonation ({@link NodeKeyCheck}). It must
+ * not come from an earlier run of this agent, or from a new host with a name that is in use. Only the agent's main
+ * thread uses this class.
  */
 final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -93,7 +94,8 @@ final class Admission {
     }
 
     private void logConnected() {
-        // A host may be listed twice, because it first joins gossip only to choose its subnet.
+        // The member list may have two entries with the same name, because a host that chooses its subnet automatically
+        // joins gossip twice: first to choose the subnet, and then to advertise it.
         long count = others.alive().stream()
                 .map(Advertisement::name)
                 .filter(name -> !name.equals(claim.now().name()))
@@ -102,7 +104,7 @@ final class Admission {
         LOG.info("connected to the mesh; {}", count == 0 ? "no other host has joined yet" : "other hosts: " + count);
     }
 
-    /** Returns the members whose advertisements have passed the {@link NodeKeyCheck}. */
+    /** Returns the members that have passed the check against impersonation ({@link NodeKeyCheck}). */
     MembershipSnapshot authentic() {
         return authentic;
     }
@@ -113,7 +115,8 @@ final class Admission {
     }
 
     /**
-     * Returns a rejection with its reason for each advertisement that fails the {@link NodeKeyCheck} or is malformed.
+     * Returns a rejection with its reason for each member whose gossiped data is malformed or fails the check against
+     * impersonation ({@link NodeKeyCheck}).
      */
     List<Rejection> rejections() {
         List<Rejection> all = new ArrayList<>(keyCheck.rejections());

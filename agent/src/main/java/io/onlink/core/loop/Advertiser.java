@@ -39,8 +39,8 @@ final class Advertiser {
     }
 
     /**
-     * Updates the rank of this host's advertisement, which decides conflicts with other hosts. Then agrees or objects
-     * to the subnets that new hosts want to take.
+     * Updates the counters in this host's advertisement that decide which host wins a conflict over a name or subnet.
+     * Then tells each new host that is choosing a subnet whether this host agrees or objects to the choice.
      *
      * @param claims the advertisements of the other hosts
      * @param routed the peers that this host routes to
@@ -64,8 +64,9 @@ final class Advertiser {
     }
 
     /**
-     * Returns whether this host must still wait for members before it agrees to a new host's subnet. A mesh's only seed
-     * has no other seed to ask for the member list after a restart, so it waits for the members to contact it.
+     * Returns whether this host may not know all members yet, and so must not agree to the subnet that a new host has
+     * chosen. Agents get the member list from the seeds, the hosts that they are configured to contact first. A mesh's
+     * only seed has nobody to ask after a restart, so it waits a while for the members to contact it.
      */
     private boolean awaitsMembers(long now) {
         return !context.newMesh
@@ -73,12 +74,17 @@ final class Advertiser {
                 && now - startedAt < SubnetChoice.SETTLE_ALONE.toNanos();
     }
 
-    /** Updates this host's advertisement with its current LANs, MTU and service instances. */
+    /**
+     * Updates what this host advertises through gossip: the LANs to which it is a gateway, its MTU, and the local
+     * containers and programs that offer a named service.
+     */
     void follow(Dump dump) {
         attach(settings.attachment(dump).offering(context.instances.get()));
     }
 
-    /** Stops advertising each LAN that another working host also routes for the mesh, and returns these LANs. */
+    /**
+     * Stops advertising this host as a gateway to each LAN that has another working gateway, and returns these LANs.
+     */
     List<Prefix> handOverLans(PeerView view) {
         Set<NodeName> unfit = new HashSet<>(members.yielding());
         unfit.add(settings.name());

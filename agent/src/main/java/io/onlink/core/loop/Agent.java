@@ -35,8 +35,9 @@ public final class Agent {
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
     /**
-     * Above this many peers, gossip that changes no host's advertisement causes no immediate reconciliation of routes.
-     * This delays only the status output.
+     * With more than this many peers, gossip that changes nothing that a host advertises (such as its address or
+     * subnets) does not make the agent recompute its routes at once. Only the output of {@code onlink status} lags as a
+     * result.
      */
     static final int LARGE_MESH = 1000;
 
@@ -115,8 +116,8 @@ public final class Agent {
     }
 
     /**
-     * Stops advertising the LANs that another host also routes for the mesh, and returns these LANs. Call this method
-     * after {@link #run} has returned.
+     * Stops advertising this host as a gateway to each LAN that has another working gateway, and returns these LANs.
+     * Call this method after {@link #run} has returned.
      */
     public List<Prefix> handOverLans() {
         return passes.handOverLans();
@@ -196,7 +197,10 @@ public final class Agent {
         return news;
     }
 
-    /** Applies the results of liveness probes and deleted Kubernetes Nodes. Returns whether a peer has changed. */
+    /**
+     * Updates the list of peers with the results of liveness probes, and with the news that Kubernetes has deleted a
+     * peer's Node object. Returns whether a peer has changed.
+     */
     private boolean takeAnswers(EventQueue.Batch batch, long now) {
         boolean changed = false;
         for (EventQueue.Answer answer : batch.answers()) {

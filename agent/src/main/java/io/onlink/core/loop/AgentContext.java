@@ -72,7 +72,10 @@ public final class AgentContext {
         return this;
     }
 
-    /** Sets the peers that the agent had before its restart. This host routes to them until another host responds. */
+    /**
+     * Sets the peers that the agent had before its restart. This host routes to these saved peers until it receives
+     * gossip from another host.
+     */
     public AgentContext cachedPeers(List<Advertisement> peers) {
         cachedPeers = peers;
         return this;
@@ -90,14 +93,17 @@ public final class AgentContext {
         return this;
     }
 
-    /** Sets the object that tracks, after a mesh key was deleted, which peers have proven to own another valid key. */
+    /**
+     * Sets the object that tracks, after one of the mesh's shared secret keys was deleted on this host, which peers
+     * have proven that they have one of the remaining keys.
+     */
     public AgentContext keyProofs(KeyProofs proofs) {
         keyProofs = proofs;
         return this;
     }
 
     /**
-     * Sets the sources of the results of path probes to peers.
+     * Sets where the agent reads the results of the probe packets that test the network path to each peer.
      *
      * @param tables supplies a snapshot of the results, from which a reconciliation chooses tunnel types and MTUs
      * @param newest the live results, which the report of each reconciliation passes on to its readers
@@ -108,7 +114,10 @@ public final class AgentContext {
         return this;
     }
 
-    /** Sets the hosts that the agent must refuse after {@code onlink remove} or a change of the mesh key. */
+    /**
+     * Sets the hosts that the agent must not accept as peers, because {@code onlink remove} or a change of the mesh's
+     * shared secret key has excluded them.
+     */
     public AgentContext exclusions(Exclusions hosts) {
         exclusions = hosts;
         return this;
@@ -121,15 +130,18 @@ public final class AgentContext {
     }
 
     /**
-     * Sets whether the agent runs for the first time since {@code onlink init} created the mesh key. Such a mesh has no
-     * earlier members to wait for.
+     * Sets whether the agent runs for the first time since {@code onlink init} created a new mesh on this host. The
+     * agent then need not wait for existing members to contact it.
      */
     public AgentContext newMesh(boolean isNew) {
         newMesh = isNew;
         return this;
     }
 
-    /** Sets the source of the service instances that this host advertises. Each reconciliation reads that source. */
+    /**
+     * Sets the supplier of the local containers and programs that offer a named service, which this host advertises
+     * through gossip. The agent calls the supplier each time it reconciles the routes.
+     */
     public AgentContext instances(Supplier<List<Instance>> offered) {
         instances = offered;
         return this;

@@ -70,7 +70,7 @@ final class Passes {
      * Reconciles the kernel with the peers once, and returns a report. The caller must then call {@link #publish}.
      *
      * @param overrun whether the kernel has dropped netlink notifications
-     * @param gossipAt the arrival time of the first gossip that led to this reconciliation
+     * @param gossipAt the arrival time of the first gossip message that led to this reconciliation
      */
     PassReport run(Trigger trigger, boolean overrun, OptionalLong gossipAt, PassSchedule schedule) {
         long start = context.clock.getAsLong();
@@ -168,8 +168,8 @@ final class Passes {
 
     /**
      * Saves the peers that this host routes to, for the agent's next start. An empty list normally does not replace the
-     * saved one, because this host may only be isolated. It does after a peer has left the mesh or a mesh key was
-     * deleted, so that a restart does not restore the routes to such peers.
+     * saved one, because this host may only be isolated. An empty list is saved after a peer has left the mesh or a
+     * mesh key was deleted, so that a restart does not restore the routes to such peers.
      */
     private void storePeers() {
         boolean keyDeleted = context.keyProofs.isPending();

@@ -38,9 +38,9 @@ final class PeerEvidence implements MemberTable.Evidence {
     public Optional<Absence> absence(NodeName name) {
         var ways = index.named(name).orElse(null);
         Peer peer = view.named(name).orElse(null);
-        // This host discards the traffic to a peer on its LAN until a test has shown that the peer really has its
-        // private address (isDeadEnd). If such a peer is lost, this host does not probe for its return, because the
-        // probe needs a route, and an installed route would count as a passed test.
+        // This host discards the traffic to a peer on its LAN (isDeadEnd) until it has verified that the peer really
+        // has the private address that it advertises. If such a peer is lost, this host does not probe for its return:
+        // the probe needs a route, and an installed route would be taken to mean that the address was verified.
         if (ways == null || peer == null || ways.uses(way -> way.carrier().isDeadEnd())) {
             return Optional.empty();
         }
@@ -50,9 +50,9 @@ final class PeerEvidence implements MemberTable.Evidence {
     }
 
     /**
-     * Returns whether the routes to a lost host must stay removed even if its kernel answers a probe. That is so if
-     * {@code host} was removed from the mesh, and for all hosts shortly after any removal or the deletion of a mesh
-     * key, because a kernel's answer does not prove membership.
+     * Returns whether the routes to a lost host must stay removed even if its kernel answers a probe. The routes must
+     * stay removed if {@code host} was removed from the mesh, and for all hosts shortly after any removal or the
+     * deletion of a mesh key, because a kernel's answer does not prove membership.
      */
     @Override
     public boolean mustNotReturn(Advertisement host) {

@@ -71,8 +71,8 @@ final class PeerSelection {
     private LocalConstraints constraints(Dump dump, Advertisement self) {
         Set<Ipv4> reserved = seedsInUse();
         reserved.addAll(dump.gateways());
-        // The node IP of a lost host must stay reachable on the underlay, even if that IP lies in a LAN that another
-        // peer advertises.
+        // This host still probes the hosts to which it has recently removed its routes. Their node IPs must stay
+        // reachable on the underlay, even if they lie in a LAN that another peer advertises.
         members.absent().stream()
                 .map(Advertisement::nodeIp)
                 .filter(ip -> settings.rules().lans().stream().anyMatch(lan -> lan.contains(ip)))

@@ -48,8 +48,8 @@ public record MembershipSnapshot(
     }
 
     /**
-     * Returns whether the agent run with the id {@code boot} has announced that it leaves the mesh. If the agent has a
-     * public key ({@code key}), it must also have revealed the secret from which that id is derived.
+     * Returns whether the agent process with the id {@code boot} has announced that it leaves the mesh. If the agent
+     * has a public key ({@code key}), it must also have revealed the secret from which that id is derived.
      */
     public boolean provesLeave(long boot, Optional<NodeKey> key) {
         if (!left.contains(boot)) {

@@ -40,11 +40,12 @@ import java.util.stream.Stream;
  * repairs a deleted route, and continues after a crash. The usual mistake is to write to the kernel when an event
  * arrives: that change is lost if the write fails, or if another program undoes it.
  *
- * <p>The order of the steps in {@link #reconcile} protects the traffic. The packet filter for tunnel traffic and IPsec
- * cover a peer before the route to that peer exists, and until that route is gone. An unreachable route is added first
- * and deleted last, so that no packet follows the default route in between.
+ * <p>The order of the steps in {@link #reconcile} protects the traffic. IPsec and the packet filter for tunnel traffic
+ * cover a peer before the route to that peer exists, and until that route is gone. A route of type "unreachable" for a
+ * peer's subnet is added before the route to the peer and deleted after it, so that no packet for that subnet follows
+ * the default route.
  *
- * <p>Only the loop's thread uses this class.
+ * <p>Only the thread of the route loop, which runs the reconciliations, uses this class.
  */
 public final class Reconciler {
     /** With more peers than this, routes use nexthop objects, which make changes faster. */
@@ -95,8 +96,9 @@ public final class Reconciler {
     }
 
     /**
-     * Reports departed hosts, before the next reconciliation removes the routes to them. If the mesh no longer trusts
-     * such a host, the tunnel links to that host are deleted too, without the usual delay.
+     * Tells the reconciler which hosts are no longer peers, before the next reconciliation removes the routes to them.
+     * If the mesh no longer trusts such a host, the tunnel links to that host are deleted too, without the delay that
+     * otherwise applies to unused links.
      */
     public void departed(Map<NodeName, Departure> hosts) {
         unreachable.departed(hosts);
@@ -124,20 +126,24 @@ public final class Reconciler {
         return protections.stream().anyMatch(Protection::repaired);
     }
 
-    /** Returns whether this host forwards the peer's packets to another member, as their relay. */
+    /** Returns whether this host is a relay that forwards packets between this peer and another member. */
     public boolean relaysFor(Peer peer) {
         return peer.subnets().stream()
                 .anyMatch(subnet -> protections.stream().anyMatch(one -> one.relaysFor(subnet.tunnelAddress())));
     }
 
     /**
-     * Returns whether the tunnel was up with its addresses when the kernel was last read, even if an error followed.
+     * Returns whether the IPIP tunnel was up and had its addresses when the kernel's state was last read, even if that
+     * reconciliation failed afterwards.
      */
     public boolean tunnelUp() {
         return tunnelUp;
     }
 
-    /** Reconciles the kernel's routes once, without the results of path probes. Unused tunnel links are kept. */
+    /**
+     * Reconciles the kernel's routes once, without any probe results about the paths to the peers. Unused tunnel links
+     * are kept.
+     */
     public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
             throws KernelException {
         return reconcile(admit, mayDelete, PathFacts.NONE, OptionalLong.empty());
@@ -190,8 +196,8 @@ public final class Reconciler {
                 .map(Link::ownAddresses)
                 .orElse(List.of())
                 .forEach(address -> changes.add(new Change.DeleteAddress(settings.tunnel(), address)));
-        // The "unreachable" routes are deleted last, because the kernel answers the peers' probes as long as it has the
-        // tunnel links and the tunnel's address.
+        // The "unreachable" routes are deleted last. The kernel answers the peers' probes as long as it has the tunnel
+        // links and the tunnel's address, and those answers must not follow the default route.
         changes.addAll(UnreachableRoutes.deleteAll(dump));
         pass.apply(changes);
         List<Route> leftOver = pass.leftOver(Table.EMPTY);
@@ -231,7 +237,10 @@ public final class Reconciler {
             this.now = now;
         }
 
-        /** Configures the tunnel and the bridge. A new tunnel gets its packet filter before it is set up. */
+        /**
+         * Configures the IPIP tunnel and the bridge for local containers and VMs. A new tunnel gets its packet filter
+         * before its link state is set to up.
+         */
         void bringUpLinks() throws KernelException {
             restoreProtections();
             List<Change> changes = linkChanges();
@@ -317,10 +326,10 @@ public final class Reconciler {
 
         Table chooseRoutes() {
             List<Hop> chosen = plan.hops(carriers, settings, facts, dump);
-            // An unchanged list of next hops stays the same object, so that the users of the result can detect a change
-            // by comparing references.
+            // If the next hops are unchanged, the old list object is kept, so that code that reads the ReconcileResult
+            // can detect a change by comparing references.
             hops = chosen.equals(hops) ? hops : chosen;
-            // The flag is never reset. Otherwise, a mesh with about maxPlainPeers peers would switch all its routes
+            // largeMesh is never reset. Otherwise, a mesh with about maxPlainPeers peers would switch all its routes
             // between plain routes and nexthop objects whenever a host joins or leaves.
             largeMesh |= view.peers().size() > maxPlainPeers;
             return DesiredTable.of(hops, dump, largeMesh && dump.nexthopObjects());
@@ -338,11 +347,11 @@ public final class Reconciler {
             if (failures.isEmpty()) {
                 routes.addAll(desired.besides(before.routes()));
                 routes.addAll(desired.besides(before.standby()));
-                // Standby routes carry only the probes of a tunnel type that is not in use. A desired standby route is
-                // not left over, even if no regular route has its destination.
+                // Standby routes carry only the probes of a tunnel type that is not in use. A standby route that is
+                // still desired is not returned as obsolete, even if no regular route has its destination.
                 routes.removeAll(new HashSet<>(desired.standby()));
             } else {
-                // After a failure, an old route may still be there in place of the desired route.
+                // The kernel has refused a change, so any old route may still exist in place of the desired one.
                 routes.addAll(before.routes());
                 routes.addAll(before.standby());
             }
@@ -383,8 +392,9 @@ public final class Reconciler {
         }
 
         /**
-         * Returns the outcome of this reconciliation for path probes, status and metrics. Its plan and next hops omit
-         * absent hosts: lost hosts to which this host routes only to ask whether they are back.
+         * Returns the outcome of this reconciliation, which path probes, status and metrics use. Its plan and next hops
+         * omit absent hosts: unreachable hosts that have a route only so that this host can probe whether they are
+         * back.
          */
         ReconcileResult result(Table desired) {
             int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);

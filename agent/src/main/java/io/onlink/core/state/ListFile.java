@@ -72,12 +72,18 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.REMOVED, Removal::parse);
     }
 
-    /** Reads the file {@code former}: the hosts that are ephemeral, have left the mesh, or were dropped from it. */
+    /**
+     * Reads the file {@code former}: the hosts that the mesh does not wait for, because they are ephemeral (configured
+     * as short-lived), have left, or were dropped from the mesh.
+     */
     public static ListFile<FormerHost> former(StateDirectory state) {
         return new ListFile<>(state, StateFile.FORMER, FormerHost::parse);
     }
 
-    /** Reads the file {@code forgotten}: the results of the latest {@code onlink forget} commands. */
+    /**
+     * Reads the file {@code forgotten}: the latest {@code onlink forget} commands, each with the unreachable hosts that
+     * the mesh should no longer wait for.
+     */
     public static ListFile<Forgetting> forgotten(StateDirectory state) {
         return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);
     }
@@ -98,7 +104,10 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.WORKLOADS, line -> line);
     }
 
-    /** Reads the file {@code history}. The parser throws {@link IllegalArgumentException} for a damaged line. */
+    /**
+     * Reads the file {@code history}: the events that {@code onlink history} shows. {@code parser} must throw
+     * {@link IllegalArgumentException} for a damaged line.
+     */
     public static <T> ListFile<T> history(StateDirectory state, Function<String, T> parser) {
         return new ListFile<>(state, StateFile.HISTORY, parser);
     }
@@ -114,7 +123,10 @@ public final class ListFile<T> {
         state.hurry(file);
     }
 
-    /** Returns the list that was read or kept last. The list is empty if there was no usable file. */
+    /**
+     * Returns the list that was last passed to {@link #keep}, or else the one that was read from the file. If there was
+     * no usable file, the latter is empty.
+     */
     public List<T> last() {
         return last;
     }

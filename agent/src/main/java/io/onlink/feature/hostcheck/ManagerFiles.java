@@ -25,12 +25,16 @@ import java.util.stream.Stream;
 public final class ManagerFiles {
     private static final Path ROOT = Path.of("/");
 
-    /** These directories are searched in order, and the first file of each name wins. netplan writes to /run. */
+    /**
+     * Network configuration files are searched for under these directories, in this order. Of files with the same name,
+     * only the first counts. The list includes /run because netplan writes its files there.
+     */
     private static final List<String> PREFIXES = List.of("etc", "run", "usr/local/lib", "usr/lib", "lib");
 
     /**
-     * This pattern matches the start of a setting that can name links. Every line of an ifupdown or ifcfg file matches,
-     * because {@link #lines} puts a dot before each setting that is outside any INI section.
+     * This pattern matches the start of a setting that can contain the names of network interfaces. Every line of an
+     * ifupdown or ifcfg file matches, because the pattern accepts a leading dot, and {@link #lines} puts a dot before
+     * each setting that is outside any INI section.
      */
     private static final Pattern NAMES =
             Pattern.compile("((Match|NetDev)\\.Name|(connection|match)\\.interface-name)=(?!!)|\\.");
@@ -64,8 +68,9 @@ public final class ManagerFiles {
     }
 
     /**
-     * Returns whether systemd-networkd applies one of Onlink's own files to the link, and so leaves the link alone. The
-     * answer is also used for NetworkManager, because Onlink usually writes the files for both managers together.
+     * Returns whether systemd-networkd applies one of Onlink's own files to the link, and so leaves the link alone.
+     * Callers assume the same answer for NetworkManager, because Onlink usually writes the files for both managers
+     * together.
      */
     public static boolean isHidden(String link) {
         Optional<Path> file = firstMatch(link, ROOT);

@@ -26,12 +26,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The roster lists the hosts of the mesh for {@code onlink members}, the HTTP page {@code /targets} and the status. The
- * peers come from the last route reconciliation, and the lost hosts from the {@link HostRegister}. Any thread may read
- * the roster.
+ * The roster lists the hosts of the mesh for {@code onlink members}, the HTTP page {@code /targets} and {@code onlink
+ * status}. The peers come from the last route reconciliation, and the hosts that have stopped answering come from the
+ * {@link HostRegister}. Any thread may read the roster.
  */
 public final class Roster implements Subsystem {
-    /** A new host asks at most this many members with a public address whether it is behind NAT. */
+    /**
+     * A new host queries at most this many members with a public address to learn whether the new host is behind NAT.
+     */
     private static final int MAX_ASKED = 4;
 
     private static final int MAX_NETWORKS = 16;
@@ -44,8 +46,8 @@ public final class Roster implements Subsystem {
     private volatile Known known;
 
     /**
-     * This record has the mesh's state after a route reconciliation. It shares the route loop's lists, to avoid copying
-     * them each time.
+     * This record has the mesh's state after a route reconciliation. It refers to the lists that the reconciliation has
+     * produced, to avoid copying them each time.
      */
     private record Known(PassReport.News news, Status status, List<DeadHost> dead) {}
 
@@ -53,7 +55,8 @@ public final class Roster implements Subsystem {
      * Creates a roster that lists only this host until the first route reconciliation.
      *
      * @param hasAuthority whether the mesh has an authority, a key that signs each host's permission to join
-     * @param namesGone whether reports list lost hosts by name; false in Kubernetes, whose Nodes say which hosts exist
+     * @param namesGone whether reports list by name the hosts that vanished without leaving the mesh; false in
+     *     Kubernetes, whose Node objects say which hosts exist
      */
     public Roster(Advertisement self, HostRegister register, boolean hasAuthority, boolean namesGone) {
         this.self = MemberStatus.of(self, MemberStatus.Kind.SELF);
@@ -101,7 +104,10 @@ public final class Roster implements Subsystem {
         }
     }
 
-    /** Returns the sorted names of the hosts that are lost but have not left the mesh; none in Kubernetes. */
+    /**
+     * Returns the sorted names of the hosts that have stopped answering without leaving the mesh, and are expected
+     * back. In Kubernetes, the list is empty.
+     */
     public List<NodeName> gone() {
         return namesGone ? register.gone().stream().map(KnownNode::name).toList() : List.of();
     }
@@ -113,8 +119,9 @@ public final class Roster implements Subsystem {
     public List<MemberStatus> members() {
         Known now = known;
         Map<List<?>, MemberStatus> hosts = new HashMap<>();
-        // Hosts behind different NATs may have the same private address. So the map key uses the node IP, which for a
-        // host behind a shared NAT is a synthetic address derived from its public key.
+        // Hosts behind different NATs may have the same private address. So the map key uses the advertised node IP
+        // instead. For a host that shares its NAT's public address, that is a synthetic address derived from the host's
+        // public key.
         BiConsumer<Advertisement, MemberStatus.Kind> add =
                 (node, kind) -> hosts.putIfAbsent(List.of(node.name(), node.nodeIp()), MemberStatus.of(node, kind));
         hosts.put(List.of(self.name(), claim.nodeIp()), self);
@@ -125,7 +132,8 @@ public final class Roster implements Subsystem {
                 add.accept(node, MemberStatus.Kind.SILENT);
             }
         }
-        // Gossip may hold several advertisements of a host that this agent has rejected; the newest one is shown.
+        // The remaining live hosts are those that this agent has rejected. Gossip may hold several advertisements
+        // (self-descriptions) of such a host, and the newest one is shown.
         now.news.alive().stream()
                 .filter(node -> !hosts.containsKey(List.of(node.name(), node.nodeIp())))
                 .sorted(Comparator.comparingLong(Advertisement::generation).reversed())
@@ -140,8 +148,9 @@ public final class Roster implements Subsystem {
     }
 
     /**
-     * Returns the members that a new host asks whether it is behind NAT, as {@code ADDRESS:PORT}. The list has some
-     * public addresses, and one address in each private network. It is empty if no host has a public address.
+     * Returns the members, as {@code ADDRESS:PORT}, that a new host should query to learn whether the new host is
+     * behind NAT. The list has some public addresses, and one address in each private network. It is empty if no member
+     * has a public address.
      */
     public List<String> witnesses() {
         Known now = known;
@@ -151,7 +160,8 @@ public final class Roster implements Subsystem {
                         && !now.status.silent().containsKey(node.name()))
                 .sorted(Comparator.comparing(Advertisement::isEphemeral))
                 .toList();
-        // Hosts without NAT go first, because a NAT may not translate between two of its own hosts.
+        // Hosts without NAT go first, because the new host may be behind the same NAT as a member, and a NAT may not
+        // support hairpinning.
         List<String> outside = all.stream()
                 .filter(node -> !node.publicIp().isPrivate())
                 .sorted(Comparator.comparing(Advertisement::isEphemeral)
@@ -170,7 +180,10 @@ public final class Roster implements Subsystem {
                 : Stream.concat(outside.stream(), inside).distinct().toList();
     }
 
-    /** Maps a node IP to the address at which that host receives gossip, if NAT or {@code bind} makes them differ. */
+    /**
+     * Maps a host's underlay address (node IP) to the address at which that host receives gossip, if NAT or the setting
+     * {@code bind} makes the two differ.
+     */
     public Map<Ipv4, Ipv4> publicIps() {
         return Stream.concat(Stream.of(claim), known.news.known().stream())
                 .filter(node -> !node.publicGossipIp().equals(node.nodeIp()))
@@ -189,8 +202,9 @@ public final class Roster implements Subsystem {
     }
 
     /**
-     * Records that, according to other members, the agents with these boot ids have left the mesh. If the mesh has a
-     * signing authority, such a report is not trusted, and the hosts still count as members.
+     * Records that, according to other members, the agents with these boot ids (ids of agent runs) have left the mesh.
+     * If the mesh has an authority (a key that signs each host's permission to join), such a report is not trusted, and
+     * the hosts still count as members.
      */
     public void haveLeft(Set<Long> boots) {
         register.saidToHaveLeft(boots, !hasAuthority);

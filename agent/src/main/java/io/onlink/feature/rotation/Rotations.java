@@ -54,9 +54,9 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     private @Nullable Coordinator coordinator;
 
     /**
-     * Key rotations and host removals act on the agent's route loop through these callbacks and objects.
+     * Key rotations and host removals act on the agent through these callbacks and objects.
      *
-     * @param passSoon asks the route loop to reconcile the routes soon
+     * @param passSoon asks the agent to reconcile the routes soon
      * @param leave makes this host leave the mesh
      */
     public record Loop(Runnable passSoon, Runnable leave, HostRegister register, Exclusions exclusions) {}
@@ -133,7 +133,10 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         return self.authority().isPresent();
     }
 
-    /** Starts a command on this subsystem's thread, and returns its growing output. Any thread may call it. */
+    /**
+     * Starts a command on this subsystem's thread, and returns the object to which the command writes its output while
+     * it runs. Any thread may call this method.
+     */
     public Transcript run(BiConsumer<Coordinator, Transcript> command) {
         Transcript out = new Transcript();
         thread.execute(() -> {
@@ -179,7 +182,10 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         return System.nanoTime();
     }
 
-    /** Deletes the stored results of {@code onlink forget}, because this host may join another mesh next. */
+    /**
+     * Deletes the stored results of {@code onlink forget} when this host leaves the mesh, because it may join another
+     * mesh next.
+     */
     @Override
     public void leave(boolean clean) {
         stop();

@@ -24,26 +24,29 @@ import org.jspecify.annotations.Nullable;
  * left. It is not thread-safe.
  */
 public final class KnownSubnets {
-    /** At most this many subnets of lost peers are remembered. Beyond that, the subnets lost first are forgotten. */
+    /**
+     * At most this many subnets of former peers are remembered. Beyond that, the subnets whose routes ended first are
+     * forgotten.
+     */
     private static final int MAX_LOST = PeerView.MAX_MEMBERS;
 
     private final Set<Prefix> lost;
 
     /**
-     * This is the actual limit on remembered subnets of lost peers. It can exceed {@link #MAX_LOST}, because after a
-     * restart all subnets from the state file count as lost.
+     * At most this many subnets of former peers are remembered. This limit exceeds {@link #MAX_LOST} if the agent knew
+     * more subnets before its restart, because all those subnets count as subnets of former peers at first.
      */
     private final int maxLost;
 
     /**
-     * The map has the peer that last owned each subnet. A LAN that a peer routes to has no entry, because a peer that
-     * stops advertising its LAN may only have lost its link to that LAN.
+     * This map has the peer that last owned each subnet. LANs behind peers are left out, so that such a LAN is not
+     * forgotten when its peer stops advertising it: the peer may only have lost its link to that LAN.
      */
     private final Map<Prefix, NodeName> owners = new HashMap<>();
 
     /**
-     * These node IPs of peers lie inside a LAN that was routed through the mesh. No "unreachable" route may cover them,
-     * or a lost peer in that LAN could not rejoin.
+     * These underlay addresses of peers lie inside a LAN that was routed through the mesh. No route of type
+     * "unreachable" may cover them, or a disconnected peer in that LAN could not rejoin.
      */
     private final NavigableSet<Ip> nodesInLans = new TreeSet<>();
 
@@ -59,8 +62,8 @@ public final class KnownSubnets {
     }
 
     /**
-     * Updates the known subnets from the present peers. A subnet is forgotten if its peer advertises other subnets now,
-     * or if an unreachable route to that subnet would hide something that is in use.
+     * Updates the remembered subnets from the present peers. A subnet is forgotten if its peer advertises other subnets
+     * now, or if a route of type "unreachable" to it would block a network or address that is in use.
      *
      * @param networks this host's own subnets and connected networks
      * @param underlay addresses that must stay reachable without the mesh
@@ -82,7 +85,7 @@ public final class KnownSubnets {
         return Stream.concat(lost.stream(), routed.stream()).toList();
     }
 
-    /** Counts the subnets of these peers as routed, and all other known subnets as lost. */
+    /** Records that this host now routes to the subnets of the peers in {@code view}, and to no other subnets. */
     void follow(PeerView view) {
         if (view.equals(last)) {
             return;
@@ -113,12 +116,15 @@ public final class KnownSubnets {
         owners.put(subnet, owner);
     }
 
-    /** Returns the known subnets and LANs that no present peer has. */
+    /** Returns the remembered subnets and LANs that this host no longer routes to through a peer. */
     Stream<Prefix> lost() {
         return lost.stream();
     }
 
-    /** Forgets the subnets of lost peers that match {@code which}. It gets each subnet and its last owner, if known. */
+    /**
+     * Forgets each subnet that this host no longer routes to and that {@code which} accepts. The predicate gets the
+     * subnet and its last owner, or null if the owner is unknown.
+     */
     void forgetLost(BiPredicate<Prefix, @Nullable NodeName> which) {
         lost.removeIf(subnet -> which.test(subnet, owners.get(subnet)));
     }

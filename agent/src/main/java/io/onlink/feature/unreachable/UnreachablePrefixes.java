@@ -73,12 +73,15 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private final HostRegister register;
     private final LostLans lostLans = new LostLans();
 
-    /** This map has the overlay prefixes that get no route of type "unreachable", each with the reason as text. */
+    /**
+     * This map has the prefixes of the mesh's address range that get no route of type "unreachable", each with the
+     * reason as text.
+     */
     private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
 
     /**
-     * These overlay prefixes have contained a host's underlay address (node IP). They get no route of type
-     * "unreachable" until the agent restarts, because it would keep a lost peer at that address from reconnecting.
+     * These prefixes of the mesh's address range have contained a host's underlay address. They get no route of type
+     * "unreachable" until the agent restarts, because such a route would keep that host from reconnecting.
      */
     private final Set<Prefix> withNodes = new HashSet<>();
 
@@ -141,9 +144,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Forgets the stored overlay subnets whose owner is unknown, if one of these hosts was removed by
-     * {@code onlink forget}, because that command covers all lost hosts. With {@code encrypt: require}, nothing is
-     * forgotten.
+     * If {@code onlink forget} removed one of {@code hosts}, forgets the former peers' subnets in the mesh's address
+     * range whose owner is unknown, because that command applies to all hosts that have disappeared. With
+     * {@code encrypt: require}, nothing is forgotten.
      */
     @Override
     public void departed(Map<NodeName, Departure> hosts) {
@@ -195,15 +198,17 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Returns the overlay prefixes that get a route of type "unreachable". A prefix gets none if it contains an address
-     * that must stay reachable without the mesh; {@code underlay} maps such addresses to their roles.
+     * Returns the prefixes of the mesh's address range that get a route of type "unreachable". A prefix gets none if it
+     * contains an address that must stay reachable without the mesh; {@code underlay} maps each such address to a
+     * description, such as "default gateway".
      */
     private Set<Prefix> overlay(NavigableMap<Ip, String> underlay) {
         if (!config.overlayUnreachable()) {
             return Set.of();
         }
-        // The address of a name server or of a resolved seed keeps the unreachable route off an overlay prefix, but not
-        // off a peer's subnet. A name server can be in that subnet, and a DNS answer must not unblock the subnet.
+        // A prefix of the mesh's address range gets no "unreachable" route if it contains a name server or a seed
+        // (bootstrap peer) found by DNS. A peer's subnet still gets one, because a name server can be in that subnet,
+        // and a DNS answer must not remove the subnet's route.
         resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
         nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
         return config.overlay().stream()
@@ -213,7 +218,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     /**
      * Returns this host's subnets that are neither in a connected network nor in a prefix of {@code overlay}. If the
-     * default route led to them, the agent's packet filter would accept their addresses as sources on the uplink.
+     * default route led to these subnets, the agent's packet filter would accept packets from the uplink with source
+     * addresses in them.
      */
     private List<Prefix> withoutRoute(Dump dump, Set<Prefix> overlay) {
         Set<Prefix> covered = new HashSet<>(overlay);
@@ -260,8 +266,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Returns whether {@code dst} is a configured overlay prefix or a former one. Any prefix that contains a subnet of
-     * this host and is larger than that subnet counts as a former one.
+     * Returns whether {@code dst} is or was configured as a prefix of the mesh's address range. Any prefix that
+     * contains a subnet of this host and is larger than that subnet is assumed to have been configured earlier.
      */
     private boolean isOverlay(Prefix dst) {
         return config.overlay().contains(dst)

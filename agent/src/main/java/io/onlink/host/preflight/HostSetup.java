@@ -77,8 +77,8 @@ public final class HostSetup {
     private final OriginalState before;
 
     /**
-     * The agent took its underlay address (node IP) from the source address of the route to this remote address. It is
-     * kept because a new DNS lookup may take long, and is null if the node IP is configured.
+     * The agent took its underlay address (node IP) from the source address of the route to this remote address. The
+     * remote address is kept because a new DNS lookup may take long. It is null if the node IP is configured.
      */
     private @Nullable Ipv4 detectedBy;
 
@@ -101,8 +101,8 @@ public final class HostSetup {
     private List<String> cards = List.of();
 
     /**
-     * If this host shares a NAT address with other hosts, this list names the network interfaces that have had its
-     * underlay address, the most recent first.
+     * If this host shares a public address behind NAT with other hosts, this list names the network interfaces that
+     * have had this host's underlay address, the most recent first.
      */
     private List<String> latestCards = List.of();
 
@@ -115,7 +115,10 @@ public final class HostSetup {
         this.before = before;
     }
 
-    /** Returns this host's underlay address: the configured one, or else one detected from the route to a seed. */
+    /**
+     * Returns this host's underlay address: the configured one, or else one detected from the route to a seed
+     * (bootstrap peer).
+     */
     public Ipv4 nodeIp(List<Seed> seeds) throws ExitException, KernelException {
         if (config.nodeIp().isPresent()) {
             return config.nodeIp().get();
@@ -138,7 +141,7 @@ public final class HostSetup {
 
     /**
      * Returns whether this host's detected underlay address differs from the source address of its route to a seed
-     * host, as when a VPN has the default route. Such a VPN would drop packets from the underlay address.
+     * (bootstrap peer), as when a VPN has the default route. Such a VPN would drop packets from the underlay address.
      */
     public boolean isBesideRoute() {
         return besideRoute;
@@ -216,7 +219,8 @@ public final class HostSetup {
             throw ExitException.config(
                     "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
-        // The tc packet filter checks only plain IPIP, so other tunnel links that an earlier run has left are deleted.
+        // Here the agent filters packets with tc, which can check only plain IPIP. Links of other tunnel types that an
+        // earlier run of the agent has left are therefore deleted.
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
             throw ExitException.of(failure.errno(), failure.toString());
         }
@@ -244,8 +248,8 @@ public final class HostSetup {
     }
 
     /**
-     * Rejects a subnet that overlaps a network of the underlay. A single address, such as an address that keepalived
-     * moves between hosts, does not count as a network unless it is the node IP.
+     * Rejects a subnet of this host that overlaps a network of the underlay interface. A /32 or /128 address, such as
+     * one that keepalived moves between hosts, does not count as a network unless it is {@code nodeIp}.
      */
     static void checkSubnets(List<Prefix> subnets, Ipv4 nodeIp, Link underlay) throws ExitException {
         for (Prefix subnet : subnets) {
@@ -279,9 +283,9 @@ public final class HostSetup {
     }
 
     /**
-     * Deletes a second ipip link that has the same local endpoint as the agent's tunnel, unless other programs use it.
-     * If the link stays, the agent continues, because packets to peers still leave through its own tunnel. It fails
-     * only if {@code excluded} is true, which means that the kernel does not allow both links.
+     * Deletes a second ipip link that has the same local endpoint as the agent's tunnel, unless other programs use that
+     * link. If they do, the agent continues, because packets to peers still leave through its own tunnel. However, this
+     * method then throws if {@code excluded} is true, which means that the kernel does not allow both links.
      */
     static void deleteDuplicate(Kernel kernel, TunnelSettings links, StaleTunnel link, boolean excluded)
             throws ExitException, KernelException {
@@ -389,7 +393,7 @@ public final class HostSetup {
 
     /**
      * Tests the permission to write routes, by deleting a route that does not exist. If the agent found its links
-     * already set up, it has not needed that permission before this test.
+     * already set up, no earlier step of its startup has needed that permission.
      */
     private void checkRights() throws ExitException, KernelException {
         Change nothing =
@@ -420,9 +424,9 @@ public final class HostSetup {
      * Detects this host's underlay address (node IP) again, and returns it if the agent should switch to it. The result
      * is empty if the node IP is configured or unchanged.
      *
-     * <p>{@code heard} says whether another host has answered this agent. Until then, any newly detected address is
-     * returned, because the right address may have been missing at startup. Afterwards, a node IP that is still on an
-     * interface is replaced only by the address of an interface that had the node IP earlier.
+     * <p>{@code heard} says whether another host has answered this agent. While it is false, any newly detected address
+     * is returned, because the right address may have been missing at startup. Once it is true, a node IP that is still
+     * on an interface is replaced only by the address of an interface that had the node IP earlier.
      */
     public Optional<Ipv4> otherNodeIp(Dump dump, TunnelSettings links, boolean heard) throws KernelException {
         Ipv4 target = detectedBy;
@@ -453,8 +457,8 @@ public final class HostSetup {
     }
 
     /**
-     * Returns the source address of the route to the first seed (bootstrap peer) whose name resolves. If there is none,
-     * the routes to the peers that the agent knew before its restart are used.
+     * Returns the source address of the route to the first seed (bootstrap peer) whose name resolves. If no name
+     * resolves, the routes to the peers that the agent knew before its restart are used.
      */
     private Ipv4 detectNodeIp(List<Seed> seeds) throws ExitException, KernelException {
         Optional<SeedLookup.Found> found = new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(seeds);
@@ -488,7 +492,8 @@ public final class HostSetup {
             sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
         }
         if (sources.isEmpty()) {
-            // After this host has left the mesh, the peer cache is empty, but the rejoin file still lists members.
+            // After this host has left the mesh, its stored list of peers is empty, but the file that it keeps for
+            // joining again still lists members.
             for (Contact member : RejoinFile.read(config.stateDir())) {
                 sourceFor(member.ip(), dump, linux).ifPresent(source -> sources.put(member.ip(), source));
             }
@@ -510,8 +515,8 @@ public final class HostSetup {
     }
 
     /**
-     * Returns the source address of the route to {@code target} as the underlay address of the first host of a mesh,
-     * which has no other host configured as a seed.
+     * Returns the source address of the route to {@code target} as this host's underlay address. This method is for a
+     * host without a configured seed (bootstrap peer), such as the first host of a mesh.
      */
     private Ipv4 firstNodeIp(Ipv4 target, Dump dump) throws ExitException, KernelException {
         Ipv4 source = sourceFor(target, dump, linux)

@@ -30,8 +30,9 @@ public final class OldRoutes {
     private final FactsFile facts;
 
     /**
-     * This flag says whether the next call of {@link #check} reads all routes through the tunnel. That is costly, so it
-     * is repeated only while Onlink is taking over an existing IPIP mesh, or when the agent's own routes have changed.
+     * This flag says whether the next call of {@link #check} reads all routes through the tunnel. Reading them is
+     * costly, so it is repeated only while Onlink is taking over an existing IPIP mesh, or when the agent's own routes
+     * have changed.
      */
     private boolean watching = true;
 
@@ -90,7 +91,8 @@ public final class OldRoutes {
                                     : ", so the packet guard drops packets from there"))
                     .advise("keep the old routes and 'guard: off' until those hosts run Onlink with these subnets");
         }
-        // This list may be incomplete, because the agent may lack permission to read NetworkManager and netplan files.
+        // This list of network configuration files that name the tunnel may be incomplete, because the agent may lack
+        // permission to read NetworkManager and netplan files.
         List<Path> files = ManagerFiles.naming(config.tunnel());
         return Code.OTHER_IPIP
                 .note("Onlink has its own route for each old route through " + config.tunnel())

@@ -157,8 +157,8 @@ class HttpServerTest {
         try (RawClient leaving = RawClient.unix(unix)) {
             leaving.send(more("GET /v1/status") + more("POST /v1/leave"));
             leaving.readUntil("all is well\n");
-            // Once this request on a second connection is answered, the server has also read the earlier POST
-            // /v1/leave.
+            // Once the following request on a second connection is answered, the server has also read "POST /v1/leave"
+            // from the first connection.
             overUnix(last("GET /v1/status"));
             leave.complete(Response.text(200, "4 routes withdrawn"));
             server.close();
@@ -227,8 +227,8 @@ class HttpServerTest {
     void headersCanArriveInPieces() throws IOException {
         try (RawClient raw = RawClient.tcp(tcp)) {
             raw.send("GET /metrics HTTP/1.1\r\nHost: a\r\nCookie: " + "a".repeat(5000) + "\r\nAccept: x");
-            // Once this request on a second connection is answered, the server has also read the first one's partial
-            // data.
+            // Once the following request on a second connection is answered, the server has also read the incomplete
+            // request from the first connection.
             overTcp(last("GET /healthz"));
             raw.send("y\r\nConnection: cl");
             overTcp(last("GET /healthz"));

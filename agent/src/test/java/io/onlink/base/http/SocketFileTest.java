@@ -166,8 +166,9 @@ class SocketFileTest {
     }
 
     /**
-     * The server for the socket that all users may open handles a burst of 100 operations (a connection, a read or a
-     * request), and then 50 a second. Each HTTP request in this test needs at least three operations.
+     * The HTTP server on the Unix socket that all users may open handles a burst of 100 operations (accepting a
+     * connection, reading from it, or handling a request), and then 50 a second. Each HTTP request in this test needs
+     * at least three operations.
      */
     @Test
     void socketForAllUsersIsThrottled() throws IOException {

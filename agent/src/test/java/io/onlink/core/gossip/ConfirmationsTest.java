@@ -30,8 +30,8 @@ class ConfirmationsTest {
     private final int port = Node.freePort();
 
     /**
-     * The host that is asked to confirm its advertisement answers after {@code seconds} simulated seconds.
-     * {@code expected} says whether that answer is still in time.
+     * The test asks a host whether an advertisement (a name, address and subnets) is its own. The host answers after
+     * {@code seconds} simulated seconds, and {@code expected} says whether that answer is still in time.
      */
     @ParameterizedTest
     @CsvSource({"0, true", "3, true", "4, false"})
@@ -69,13 +69,15 @@ class ConfirmationsTest {
                 Node third = Node.started(three, Node.seed(1, port))) {
             await().until(() -> one.names().size() == 2);
 
-            // Each of the next three calls asks to replace the advertisement "two", and none may be confirmed. The
-            // first differs from what its agent advertises, the second names an agent process (boot id) that does not
-            // exist, and the third is from another host while the owner of "two" still answers.
+            // Each of the next three calls checks whether a new advertisement (a host's name, address and subnets) may
+            // replace the one in the variable "two", and each check must fail. The first new advertisement differs from
+            // what its agent advertises, the second names an agent process (boot id) that does not exist, and the third
+            // is from another host while the owner of "two" still answers.
             one.membership.confirm(second.self.ranked(9, 9), two);
             one.membership.confirm(Node.claim(2, 77, 9, port), two);
             one.membership.confirm(third.self, two);
-            // Here "two" replaces an advertisement with another public key and boot id, as after a reinstallation.
+            // The host details in the variable "two" must be accepted in place of older ones with another public key
+            // and agent process id (boot id), as after a reinstallation.
             await().pollInterval(Duration.ofSeconds(1)).until(() -> {
                 one.membership.confirm(two, Node.claim(2, 55, 9, port).identified(other));
                 return !one.confirmed.isEmpty();

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** These tests resolve the DNS names of seeds while the DNS server fails and recovers. */
+/** These tests resolve the DNS names of seeds (bootstrap peers) while the DNS server fails and recovers. */
 class SeedsTest {
     private static final Contact SELF = new Contact(Ipv4.parse("172.16.165.33"), 5114, 1);
 
@@ -54,7 +54,7 @@ class SeedsTest {
         return addresses.toArray(InetAddress[]::new);
     }
 
-    /** Resolves all names again and waits for the result. */
+    /** Resolves the DNS names of all seeds (bootstrap peers) again and waits for the result. */
     private void resolve() {
         int before = lookups.get();
         await().until(() -> {

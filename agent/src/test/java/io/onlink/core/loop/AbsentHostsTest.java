@@ -132,8 +132,8 @@ class AbsentHostsTest {
     }
 
     /**
-     * Host b answered a probe through the tunnel after its agent fell silent. Later probes must use the tunnel too,
-     * because a firewall may have closed b's gossip port in the underlay.
+     * Host b's agent stopped gossiping, and host b then answered a liveness probe through the tunnel. Later probes must
+     * use the tunnel too, because a firewall may have closed b's gossip port in the underlay.
      */
     @Test
     void hostWhoseAgentWasSilentBeforeIsAlwaysAskedThroughTheTunnel() throws InterruptedException {

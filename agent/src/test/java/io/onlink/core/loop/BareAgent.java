@@ -104,8 +104,8 @@ public final class BareAgent {
     }
 
     /**
-     * Handles a peer's reply to this agent's request for a free subnet. {@code boot} identifies the peer's agent
-     * process. Returns false if the agent is not looking for a subnet or the payload is malformed.
+     * Handles a peer's acknowledgement of the subnet that this agent wants to take. {@code boot} identifies the peer's
+     * agent process. Returns false if this agent is not looking for a subnet or the payload is malformed.
      */
     public boolean subnetAck(long boot, byte[] payload) {
         return search != null && search.receive(boot, payload);
@@ -219,7 +219,10 @@ public final class BareAgent {
         }
     }
 
-    /** Returns the hash of the agent's view of the mesh, or 0 before the first round of its main loop. */
+    /**
+     * Returns a hash of the hosts and subnets that the agent knows from gossip, or 0 before the first round of its main
+     * loop.
+     */
     public long viewHash() {
         PassReport report = last;
         return report == null ? 0 : report.status().viewHash().getAsLong();

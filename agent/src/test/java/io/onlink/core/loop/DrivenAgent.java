@@ -71,7 +71,10 @@ public final class DrivenAgent {
             });
     final List<Advertisement> acknowledged = new ArrayList<>();
 
-    /** The agent has asked the host at the address in each of these advertisements to confirm that it is its own. */
+    /**
+     * For each of these advertisements, the agent has asked the host at the advertised address to confirm that the
+     * advertisement comes from that host.
+     */
     final List<Advertisement> toConfirm = new ArrayList<>();
 
     final List<SubnetAcks.Conflict> objections = new ArrayList<>();
@@ -91,8 +94,9 @@ public final class DrivenAgent {
     }
 
     /**
-     * Creates an agent whose fake kernel has no nexthop objects. Its hold time (a grace period for silent peers) is 60
-     * s, and it rechecks the kernel's routes every 30 s. Its clock starts at {@code start} nanoseconds.
+     * Creates an agent whose fake kernel has no nexthop objects, and whose clock starts at {@code start} nanoseconds.
+     * The agent rechecks the kernel's routes every 30 s. For 60 s, it keeps the routes to a peer whose agent is silent
+     * and whose host answers only outside the tunnel.
      */
     public DrivenAgent(long start) {
         this(start, false);
@@ -103,8 +107,8 @@ public final class DrivenAgent {
     }
 
     /**
-     * Creates an agent that advertises {@code self}. If {@code authority} is present, hosts need a permission signed by
-     * it (a grant) for their subnets.
+     * Creates an agent that advertises {@code self}. If {@code authority} is present, each host needs a certificate
+     * (grant) for its subnets, signed by that authority.
      */
     public DrivenAgent(long start, boolean nexthopObjects, Advertisement self, Optional<Authority> authority) {
         this(new FakeKernel("172.16.165.33/24", nexthopObjects), start, self, authority, List.of(), Set.of(), KEYS);

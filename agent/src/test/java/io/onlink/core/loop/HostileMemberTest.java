@@ -56,7 +56,7 @@ class HostileMemberTest {
     private Advertisement b;
 
     private enum Mesh {
-        /** The hosts do not sign their advertisements, as in version 0.2.0. */
+        /** In this kind of mesh, the hosts do not sign their advertisements, as in version 0.2.0. */
         NO_NODE_KEYS,
         NODE_KEYS,
         GRANTS,
@@ -183,8 +183,8 @@ class HostileMemberTest {
     }
 
     /**
-     * The parameter {@code how} names a lie that a hostile member tells. The parameter {@code safe} names the lowest
-     * security level of the mesh at which that lie changes no route.
+     * The parameter {@code how} names a lie that a hostile member tells. The parameter {@code safe} names the first
+     * (least secure) constant of {@link Mesh} with which that lie changes no route.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
@@ -376,8 +376,9 @@ class HostileMemberTest {
         assertThat(a.storedPeers).last().isEqualTo(List.of());
         hear(ofB(B, 3, 0));
         assertThat(routes()).isEmpty();
-        // Member m signs the name of the removed host b with m's own key. If hosts sign their advertisements, only a
-        // grant (a certificate from the mesh's authority) keeps m from using that name.
+        // The hostile member m uses its own key to sign an advertisement with the name of the removed host b. If hosts
+        // sign their advertisements, m can use that name unless the mesh also requires grants (certificates from the
+        // mesh's authority).
         hear(ofM(B));
         assertThat(routes().isEmpty()).isEqualTo(kind != Mesh.NODE_KEYS);
     }

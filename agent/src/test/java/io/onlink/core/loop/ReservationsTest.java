@@ -134,8 +134,9 @@ class ReservationsTest {
     }
 
     /**
-     * An agent up to version 0.5.0 cannot pick the oldest subnet reservation, because it does not read their ages. If
-     * it finds no free subnet, it asks for each subnet again after a minute.
+     * Agents up to version 0.5.0 cannot pick the subnet that has been reserved longest for a lost host, because they do
+     * not read the age of a reservation. If such an agent finds no free subnet, it asks its peers for each subnet again
+     * after a minute.
      */
     @Test
     void olderAgentGetsAReservedSubnetIfNoneIsFree() throws InterruptedException {

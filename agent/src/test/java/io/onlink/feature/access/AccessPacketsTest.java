@@ -143,7 +143,7 @@ class AccessPacketsTest {
                 """);
     }
 
-    /** Docker keeps its containers in the old subnet when the host gets another subnet or loses its subnet. */
+    /** When the host's mesh subnet changes or is taken away, Docker keeps its containers in the former subnet. */
     @Test
     void containersInAFormerSubnetStayProtected() throws Exception {
         Namespace.inside(() -> {

@@ -89,8 +89,8 @@ class AccessReconcilerTest {
         Namespace.inside(() -> {
             try (AccessReconciler access = running(WEB);
                     Outside outside = new Outside("mesh0")) {
-                // A reconciliation (pass) skips its work only if the peers equal those of the previous Plan. Plans that
-                // the test builds separately have unequal peers, so all reconciliations here derive from this one Plan.
+                // A reconciliation (pass) skips its work only if its Plan has the same peers as the previous Plan.
+                // Separately built Plans have unequal peers, so this test derives every Plan from this one.
                 Plan clean = plan(List.of(WEB));
                 pass(access, clean);
                 pass(access, clean.keeping(List.of(route(leftover, GUEST))));
@@ -122,8 +122,8 @@ class AccessReconcilerTest {
 
     /**
      * After a restart with a LAN removed from the settings, the packet filter for tunnel traffic still admits packets
-     * to that LAN until the first reconciliation ends. The access rules must block them until then, and must not pile
-     * up if the agent fails and restarts many times.
+     * to that LAN until the first reconciliation ends. The access rules must block these packets until then. No rule
+     * may be duplicated, even if the agent fails and restarts many times.
      */
     @Test
     void restartKeepsARemovedLanClosedAndRepeatsNoRule() throws Exception {

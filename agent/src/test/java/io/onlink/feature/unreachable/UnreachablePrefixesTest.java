@@ -73,8 +73,8 @@ class UnreachablePrefixesTest {
     }
 
     /**
-     * Starts an agent and reconciles its routes for each string in {@code peers}, which lists a set of peers. Returns
-     * the agent's status lines about routes of type "unreachable".
+     * Starts an agent, and reconciles its routes with each set of peers in turn. Each string in {@code peers} describes
+     * one such set. Returns the agent's status lines about routes of type "unreachable".
      */
     private String agent(String flags, String... peers) throws Exception {
         try (LinuxKernel kernel = LinuxKernel.open("tunl1");
@@ -262,9 +262,10 @@ class UnreachablePrefixesTest {
     }
 
     /**
-     * A route of type "unreachable" remains from an earlier run of the agent, and {@code owner} names the host that had
-     * its subnet, or is empty if that host is unknown. Host b is then removed or forgotten, as {@code cause} says. The
-     * parameter {@code unreachable} says whether the route must remain.
+     * A route of type "unreachable" to host b's subnet remains from an earlier run of the agent. {@code owner} names
+     * the host that the agent remembers as having that subnet, or is empty if there is none. An operator then runs
+     * {@code onlink remove} or {@code onlink forget} for host b, as {@code cause} says. The parameter
+     * {@code unreachable} says whether the route must remain.
      */
     @ParameterizedTest
     @CsvSource({

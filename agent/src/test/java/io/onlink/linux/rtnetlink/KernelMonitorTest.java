@@ -180,8 +180,8 @@ class KernelMonitorTest {
                 run("ip route del 10.99.0.0/24 dev far");
                 assertThat(counter.changes).hasValue(0);
 
-                // Notifications arrive in order. If the following deletion is the first change that is reported, the
-                // monitor has ignored the earlier changes.
+                // The monitor must ignore the route changes above, and report the deletion below. Kernel notifications
+                // arrive in order, so a wrongly reported change would be counted before the deletion.
                 run("ip route del 10.42.2.0/24");
                 await().until(() -> counter.changes.get() > 0);
                 assertThat(counter.changes).hasValue(1);

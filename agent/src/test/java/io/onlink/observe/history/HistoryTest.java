@@ -93,7 +93,8 @@ class HistoryTest {
                 first.add(What.REPAIRED, "", "a b\n100 % grün+", Map.of("command", ""));
             }
         }
-        // On a slow disk, the history file is written only after the state directory was closed, so the test polls.
+        // On a slow disk, the write of the history file can finish after StateDirectory.close() has returned, so the
+        // test polls.
         History second = await().until(
                         () -> storedIn(StateDirectory.of(state)),
                         read -> !read.entries().isEmpty());

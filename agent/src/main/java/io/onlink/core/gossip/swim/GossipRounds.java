@@ -17,9 +17,9 @@ final class GossipRounds {
     static final int ANNOUNCE_TO = 12;
 
     /**
-     * This many nanoseconds after hearing that a host has left the mesh, each member gossips that news again. This
-     * reaches members that missed it in an outage too short to be detected. A member that returns from a longer outage
-     * is told of all hosts that have left.
+     * This many nanoseconds after hearing that a host has left the mesh, each member gossips that news again. The
+     * repetition reaches members that missed the news while they were unreachable too briefly to be detected as failed.
+     * A member that was unreachable for longer is told of all hosts that have left when it returns.
      */
     private static final long REPEAT_LEAVE_AFTER = TimeUnit.SECONDS.toNanos(20);
 
@@ -52,8 +52,8 @@ final class GossipRounds {
     }
 
     /**
-     * Queues the news that a member has left for a second round of gossip, once for each member whose leave this node
-     * heard before {@code until}. The method does this work at most once a second.
+     * Queues the news that a member has left the mesh to be gossiped a second time. This is done once for each such
+     * message that this node received before the time {@code until}. The method does this work at most once a second.
      */
     private void repeatLeaves(long until) {
         if (until - leavesRepeatedUntil < Timing.PROBE_INTERVAL) {

@@ -4,7 +4,7 @@ package io.onlink.core.mesh.member;
  * A departure says why this host has removed its routes to a peer, or no longer expects an unreachable peer back.
  *
  * @param lostAt the time of the departure, in nanoseconds of a monotonic clock. For a peer that does not answer probes,
- *     it is the time of its last answer, or else the time when gossip stopped hearing its agent
+ *     it is the time of its last answer or, if it never answered, the time when gossip stopped hearing its agent
  */
 public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
     /** Returns whether the departed peer is no longer trusted, because it was removed or lacks a valid mesh key. */
@@ -14,24 +14,27 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
 
     /** A cause is the event that has ended the routes to a peer, or the wait for an unreachable peer's return. */
     public enum Cause {
-        /** The host's agent has announced its leave. */
+        /** The host's agent has announced that it leaves the mesh. */
         LEFT,
-        /** The host does not answer liveness probes, while other peers are heard. */
+        /** The host does not answer liveness probes, and this host does not consider itself isolated. */
         NO_ANSWER,
-        /** For longer than configured, the host has answered probes only on the underlay, or could not be probed. */
+        /**
+         * For longer than configured, the host has answered probes only on the underlay, or could not be probed. If so
+         * configured, the time limit also applies to a host without a running agent that answers through the tunnel.
+         */
         EXPIRED,
         /** Another, live host now has the departed host's node IP. */
         REPLACED,
-        /** A mesh key was deleted, and the host has not answered under a remaining key. */
+        /** A mesh key was deleted on this host, and the peer has not proven that it has one of the remaining keys. */
         EXPELLED,
         /** Gossip no longer hears the host's agent, and the host's Kubernetes Node was deleted. */
         DELETED,
-        /** An operator has run {@code onlink remove} for the host, or the mesh key was changed without it. */
+        /** An operator has run {@code onlink remove} for the host, or the host was left out of a mesh key change. */
         REMOVED,
         /** An operator has run {@code onlink forget} for the host, which was already unreachable. */
         FORGOTTEN;
 
-        /** Returns whether the host may have died, or may only be out of reach. */
+        /** Returns whether this cause counts as the host's death, although the host may only be out of reach. */
         boolean isDeath() {
             return this == NO_ANSWER || this == EXPIRED;
         }

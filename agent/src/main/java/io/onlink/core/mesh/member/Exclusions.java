@@ -14,13 +14,14 @@ import java.util.stream.Collectors;
 
 /**
  * The exclusions say which hosts' advertisements must be refused, after {@code onlink remove} or a change of the mesh
- * key. The thread {@code onlink-orders} writes the exclusions, and the agent's route loop reads them.
+ * key. The thread {@code onlink-orders} writes the exclusions, and the thread that updates the kernel's routes (the
+ * route loop) reads them.
  */
 public final class Exclusions {
     /** At most this many removals of hosts are kept. Beyond that, the oldest removal is forgotten. */
     public static final int MAX_REMOVALS = 256;
 
-    /** A host's removal counts as recent for this long, so that the route loop is sure to run once in that time. */
+    /** A host's removal counts as recent for this long, so that the routes are updated at least once in that time. */
     private static final Duration LATELY = Duration.ofSeconds(10);
 
     private final Consumer<List<Removal>> store;
@@ -84,13 +85,15 @@ public final class Exclusions {
         return removedAt.isPresent() && now - removedAt.getAsLong() < LATELY.toNanos();
     }
 
-    /** Notes that the old mesh keys are retired, and that only the named hosts are known to have the new key. */
+    /**
+     * Notes that the old mesh keys are no longer valid, and that only the named hosts are known to have the new key.
+     */
     public synchronized void keepOnly(Set<NodeName> names) {
         kept = Optional.of(names);
         news = true;
     }
 
-    /** Returns whether the route loop has yet to apply a host's removal or the retirement of a mesh key. */
+    /** Returns whether the routes have yet to be updated after a host's removal or the end of a mesh key rotation. */
     public synchronized boolean hasNews() {
         return news;
     }

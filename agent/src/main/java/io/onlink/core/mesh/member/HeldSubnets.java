@@ -18,14 +18,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * This class tells hosts that are choosing a subnet about the subnets that gossip does not show them: those of peers
- * whose agents are not heard, those reserved for unreachable hosts, and those that the choosing host had before.
+ * This class decides which subnets to announce to a host that is choosing its subnet. They are subnets that gossip does
+ * not show: the subnets of peers whose agents gossip no longer hears, the subnets reserved for unreachable hosts, and
+ * the subnets that the choosing host had before.
  */
 public final class HeldSubnets {
     private final Supplier<ReservedSubnets> reserved;
     private final Function<NodeName, List<Prefix>> lastSubnets;
 
-    /** These are the boot ids, by host, of agents that found no free subnet and are too old to know reservations. */
+    /**
+     * This map has, by host, the id of each agent process that has found no free subnet and whose software version does
+     * not support reserved subnets.
+     */
     private final Map<NodeName, Long> foundNothing = new HashMap<>();
 
     HeldSubnets(HostRegister register) {
@@ -33,15 +37,16 @@ public final class HeldSubnets {
         this.lastSubnets = register::lastSubnets;
     }
 
-    /** Creates an instance with fixed reservations, for an agent that is still choosing its own subnet. */
+    /** Creates an instance whose reserved subnets never change, for an agent that is still choosing its own subnet. */
     public HeldSubnets(ReservedSubnets reserved) {
         this.reserved = () -> reserved;
         this.lastSubnets = name -> List.of();
     }
 
     /**
-     * Handles an advertisement without subnets ({@code now}). If an agent too old to know reservations wanted a subnet
-     * {@code before} and has given up, it may take a reserved subnet next.
+     * Handles a peer's advertisement without subnets ({@code now}). If the peer's software version does not support
+     * reserved subnets, and the peer has stopped asking for a subnet since its advertisement {@code before}, then it is
+     * allowed to take a reserved subnet from now on.
      */
     void claimsNothing(Advertisement before, Advertisement now) {
         if (!now.features().contains(Feature.KNOWS_RESERVATIONS)
@@ -80,7 +85,8 @@ public final class HeldSubnets {
                             .filter(node.reservations()::wants)
                             .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
             if (onlyReserved.addAll(inTheWay(node, expected))) {
-                // A host that is refused a subnet tries higher ones next, so it is told which of them are reserved.
+                // A host that is refused a subnet tries subnets with higher addresses next, so this agent also
+                // announces the reserved subnets above the refused one.
                 expected.stream()
                         .filter(one -> one.subnet().compareTo(wanted) > 0)
                         .sorted(Comparator.comparing(Held::subnet))
@@ -88,7 +94,7 @@ public final class HeldSubnets {
                         .forEach(ahead::add);
             }
         }
-        // This agent need not start to announce a held subnet that another member announces already.
+        // This agent need not start to announce a subnet that another member announces already.
         return Stream.of(held, onlyReserved, ahead)
                 .flatMap(List::stream)
                 .filter(one -> told.contains(one)
@@ -99,7 +105,10 @@ public final class HeldSubnets {
                 .toList();
     }
 
-    /** Returns whether a host that is choosing a subnet wants another host's reserved one, or not its last one. */
+    /**
+     * Returns whether this agent objects to the subnet that the host {@code chooser} asks for. It objects if that
+     * subnet is reserved for another host, or if {@code chooser} had a different subnet before.
+     */
     public boolean objectsTo(Advertisement chooser) {
         List<Held> expected = reservedFor(chooser);
         List<Prefix> before = earlierSubnets(chooser, expected);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** This record holds what the {@link HostRegister} knows about one host. Only the register and its files use it. */
 final class HostRecord {
-    /** The host had this name, node IP and node key in its last advertisement. */
+    /** The host had this name, node IP and public key in its last advertisement. */
     KnownNode node;
 
     /** This is true if the host is expected to return whenever it becomes unreachable. */
@@ -20,7 +20,10 @@ final class HostRecord {
     @Nullable
     Advertisement claim;
 
-    /** The host's agent last advertised this boot id. It is 0 if the local agent has seen none since it started. */
+    /**
+     * This id identifies the host's last known agent process. It is 0 if the local agent has seen no such id since it
+     * started.
+     */
     long boot;
 
     /** This serial number is assigned each time the host is lost, so that lost hosts can be sorted by time of loss. */
@@ -32,14 +35,17 @@ final class HostRecord {
     /** New hosts avoid these subnets: they are not routed now, but their owner is expected to use them again. */
     List<Prefix> reserved = List.of();
 
-    /** Monitoring lists the host as dead by this entry. It is null if the host has not died lately. */
+    /** This field has what monitoring shows about the host's death. It is null if the host has not died lately. */
     @Nullable
     DeadHost death;
 
     /** Another agent has reported that the host has left the mesh, but has shown no proof. */
     boolean saidToHaveLeft;
 
-    /** A host whose return is not expected was lost at this Unix time. It is 0 after a leave, removal or key change. */
+    /**
+     * For a host that is not expected to return, this is when it was lost, in seconds since 1970. It is 0 if the host
+     * has left the mesh or was removed, or if the mesh key has changed since.
+     */
     long lostAt;
 
     HostRecord(KnownNode node) {

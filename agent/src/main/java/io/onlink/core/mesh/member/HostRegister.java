@@ -31,29 +31,34 @@ import org.jspecify.annotations.Nullable;
  * The register has one record for each other host. It alone says whether an unreachable host is expected back, and
  * which name, address and subnets that host still holds.
  *
- * <p>An unreachable host is not necessarily out of the mesh: it may be switched off for a week. So the
- * {@link MemberTable} decides only about routes, and reports to the register when it hears or loses a peer. Once heard,
- * a host that is not ephemeral is <em>expected</em>, also across restarts of this agent, until one of these happens:
+ * <p>An unreachable host is not necessarily out of the mesh: it may be switched off for a week. So the {@link
+ * MemberTable} decides only about routes, and reports to the register when it hears or loses a peer. Once gossip has
+ * heard a host that is not ephemeral (configured as short-lived), that host is <em>expected</em> back after any outage,
+ * also across restarts of this agent, until one of these happens:
  *
  * <ul>
  *   <li>The host announces its leave, or its Kubernetes Node is deleted.
- *   <li>An operator forgets or removes the host by command, or the mesh key is changed without it.
+ *   <li>An operator forgets or removes the host by command, or leaves it out of a change of the mesh key.
  *   <li>Another host that is not ephemeral takes its node IP.
  * </ul>
  *
- * <p>Time alone never ends the wait. An expected host to which this host no longer routes is <em>gone</em>: the status
- * lists it, its subnets are reserved and have routes of type unreachable, and the mesh key cannot be changed without
- * it. Any other host that is no longer routed to is a <em>former</em> host. Its record stays only for {@code onlink
- * remove}, because it may still have the mesh key.
+ * <p>Time alone never ends the wait for a host. An expected host to which this host no longer routes is <em>gone</em>:
+ * the status lists it, its subnets are reserved and have routes of type unreachable, and the mesh key cannot be changed
+ * while it is missing. Any other host that is no longer routed to is a <em>former</em> host. Its record stays only for
+ * {@code onlink remove}, because it may still have the mesh key.
  *
- * <p>Do not build a second list of lost hosts from the departures that the route loop sees. Such a list misses a leave
- * or removal that arrives after the routes were removed. Ask the register each time instead.
+ * <p>Do not build a second list of lost hosts from the {@link Departure}s that the route loop (the thread that updates
+ * the kernel's routes) sees. Such a list misses a leave or removal that arrives after the routes were removed. Ask the
+ * register each time instead.
  *
  * <p>The route loop and the thread {@code onlink-orders} change the register, and any thread may read it. The wall
  * clock only dates entries for people and for monitoring.
  */
 public final class HostRegister {
-    /** At most this many hosts count as members. Beyond that, the host that was lost first is not expected back. */
+    /**
+     * At most this many hosts count as members. Beyond that, the register stops waiting for the return of the host that
+     * has been unreachable longest.
+     */
     public static final int MAX_HOSTS = 12_000;
 
     /** Records are kept for at most this many former members of the mesh. Beyond that, the oldest is deleted. */
@@ -64,7 +69,9 @@ public final class HostRegister {
 
     /** The register reports the changes that belong in {@code onlink history} to this listener. */
     public interface Listener {
-        /** Reports that a member advertises another node key {@code now} than it did {@code before}. */
+        /**
+         * Reports that a member's own public key has changed from the one in {@code before} to the one in {@code now}.
+         */
         default void keyChanged(KnownNode before, KnownNode now) {}
 
         /** Reports that the host {@code taker} now owns a subnet that was reserved for another host. */
@@ -107,7 +114,10 @@ public final class HostRegister {
                 RegisterFiles.NONE, node -> false, InstantSource.fixed(Instant.EPOCH), new Listener() {});
     }
 
-    /** Sets this host's own advertisement when the route loop starts. From then on, no record has this host's name. */
+    /**
+     * Sets this host's own advertisement when the agent starts to manage routes. From then on, no record has this
+     * host's name.
+     */
     public synchronized void startAs(Advertisement claim) {
         self = claim;
         records.remove(claim.name());
@@ -115,8 +125,8 @@ public final class HostRegister {
     }
 
     /**
-     * Notes that this host routes to the peer that advertises {@code claim}. After {@code onlink forget}, that peer
-     * counts as a permanent member again only if gossip has {@code heard} its agent.
+     * Notes that this host routes to the peer that advertises {@code claim}. After {@code onlink forget}, that peer is
+     * expected to return from later outages only once gossip has {@code heard} its agent.
      */
     synchronized void routed(Advertisement claim, boolean heard) {
         if (self != null && claim.name().equals(self.name())) {
@@ -183,7 +193,10 @@ public final class HostRegister {
         return host.expected;
     }
 
-    /** Stops waiting for each unreachable host for which gossip has proof of a leave, as after a network outage. */
+    /**
+     * Stops waiting for the return of each unreachable host that has provably announced that it leaves the mesh. Such
+     * an announcement can arrive after the routes to the host were removed, for example after a network outage.
+     */
     public synchronized void noteLeaves(MembershipSnapshot gossip) {
         if (gossip.left().isEmpty()) {
             return;
@@ -198,9 +211,10 @@ public final class HostRegister {
     }
 
     /**
-     * Applies other agents' reports of hosts that left the mesh while this agent was stopped. No route changes.
+     * Applies other agents' reports of hosts that left the mesh while this agent was stopped. This method changes no
+     * route.
      *
-     * @param boots the boot ids of the agents that are said to have left
+     * @param boots the ids of the agent processes that are said to have left
      * @param trusted whether to stop expecting those hosts back; if false, they only stop counting as dead
      */
     public synchronized void saidToHaveLeft(Set<Long> boots, boolean trusted) {
@@ -228,7 +242,10 @@ public final class HostRegister {
         store();
     }
 
-    /** Ends a removed host's membership, unless a new installation has its name. The route loop deletes the routes. */
+    /**
+     * Ends a host's membership after {@code onlink remove}, unless a newly installed host now uses the same name. This
+     * method does not delete the routes to the host.
+     */
     public synchronized void remove(Removal removal) {
         HostRecord host = records.get(removal.node().name());
         if (host != null && !host.isFormer() && removal.covers(host.node)) {
@@ -237,7 +254,10 @@ public final class HostRegister {
         }
     }
 
-    /** Marks the hosts that did not get the new mesh key as former members. No former member has that key. */
+    /**
+     * Ends the membership of the hosts that did not get the new mesh key in a key rotation. Also notes that no former
+     * member has a valid mesh key any more.
+     */
     public synchronized void keyRetired(Collection<NodeName> leftBehind) {
         leftBehind.stream().map(records::get).filter(Objects::nonNull).forEach(this::takeOut);
         all().filter(HostRecord::isFormer).forEach(host -> host.lostAt = 0);
@@ -249,13 +269,13 @@ public final class HostRegister {
         lost(host.node.name(), Cause.REMOVED);
     }
 
-    /** Deletes all records when this host leaves, because it may join another mesh next. */
+    /** Deletes all records when this host leaves the mesh, because it may join another mesh next. */
     public synchronized void clear() {
         records.clear();
         store();
     }
 
-    /** Stops expecting a host to return. If it is no longer routed to, {@link #takeEnded} reports it to the loop. */
+    /** Stops expecting a host to return. If this host has no routes to it, {@link #takeEnded} will report it. */
     private void end(HostRecord host, Cause cause, long lostAt) {
         if (host.isGone()) {
             ended.put(host.node.name(), cause);
@@ -282,7 +302,7 @@ public final class HostRegister {
         reserved = null;
     }
 
-    /** Returns whether the route loop must run, because the wait for an unreachable host's return has ended. */
+    /** Returns whether the routes must be updated, because the wait for an unreachable host's return has ended. */
     public synchronized boolean hasEnded() {
         return !ended.isEmpty();
     }
@@ -297,7 +317,10 @@ public final class HostRegister {
         return hosts;
     }
 
-    /** Stops waiting for a lost host if a non-ephemeral host has its node IP, as after a replacement or renaming. */
+    /**
+     * Stops waiting for a lost host if another host now has its node IP, as after a replacement or renaming. The other
+     * host must not be configured as short-lived (ephemeral).
+     */
     private void giveWayToSuccessors() {
         Set<Ipv4> ofLasting = new HashSet<>();
         Set<Ipv4> inUse = new HashSet<>();
@@ -311,7 +334,8 @@ public final class HostRegister {
         }
         if (self != null) {
             inUse.add(self.nodeIp());
-            // Behind NAT, this host's node IP proves no replacement: another private network may use that address too.
+            // If this host is behind NAT, having a lost host's node IP does not prove that it replaces the lost host,
+            // because another private network may use the same address.
             if (!self.isEphemeral() && self.attachment().site().nat().isEmpty()) {
                 ofLasting.add(self.nodeIp());
             }
@@ -326,7 +350,10 @@ public final class HostRegister {
         }
     }
 
-    /** Ends the reservation of each subnet whose owner is back in {@code view}, or that another peer there owns now. */
+    /**
+     * Ends the reservation of each subnet whose owner is routed to again, or that now belongs to another peer. {@code
+     * view} has the peers that this host routes to.
+     */
     public synchronized void claimedBy(PeerView view) {
         List<HostRecord> owners = all().filter(host -> !host.reserved.isEmpty()).toList();
         if (owners.isEmpty()) {
@@ -360,7 +387,10 @@ public final class HostRegister {
         }
     }
 
-    /** Saves the host records soon if they changed. The route loop calls this after each round and when it stops. */
+    /**
+     * Saves the host records soon if they changed. The agent calls this after each update of the routes and when it
+     * stops.
+     */
     public synchronized void storeChanges() {
         if (changed || deaths.size() != dead().size()) {
             store();
@@ -375,7 +405,8 @@ public final class HostRegister {
         List<HostRecord> former = byLoss(HostRecord::isFormer);
         former.subList(0, Math.max(0, former.size() - MAX_FORMER)).forEach(host -> records.remove(host.node.name()));
         deaths = listed(gone.stream().map(host -> host.death).filter(Objects::nonNull));
-        // The members are written in the order in which they joined, so a host's death does not change this long file.
+        // The members are written in the order in which they joined, so that a host's death does not change the long
+        // file that lists them.
         files.nodes()
                 .keep()
                 .accept(all().filter(host -> host.expected)
@@ -406,7 +437,7 @@ public final class HostRegister {
                 .toList();
     }
 
-    /** Returns for monitoring the hosts that died within the last hour, as of the last round of the route loop. */
+    /** Returns for monitoring the hosts that died within the last hour, as of the last update of the routes. */
     public synchronized List<DeadHost> dead() {
         return listed(deaths.stream());
     }

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * that change them. Each change is reported to the {@link HostRegister}, which decides whether a lost host is expected
  * back.
  *
- * <p>Only the route loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
+ * <p>Only the thread that updates the kernel's routes (the route loop) uses this class. Times are arguments, in
+ * nanoseconds of a monotonic clock.
  */
 public final class MemberTable {
     /**
@@ -43,7 +44,10 @@ public final class MemberTable {
      */
     static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** With fewer peers than this, this host never counts as isolated, because all its peers may really have died. */
+    /**
+     * If this host has fewer peers than this and none of them answers, it does not assume that it is cut off from the
+     * network, because all of them may really have died.
+     */
     static final int FEW = 3;
 
     /**
@@ -62,7 +66,10 @@ public final class MemberTable {
         /** Returns whether the peer can be probed only through its tunnel, and has never answered through it. */
         boolean isUntried(NodeName name);
 
-        /** Returns the peer with only the subnets that this host routes to it, or nothing if there are none. */
+        /**
+         * Returns the named peer, listing only the subnets that this host routes to it; empty if there are no such
+         * subnets.
+         */
         default Optional<Peer> accepted(NodeName name) {
             return Optional.empty();
         }
@@ -81,7 +88,10 @@ public final class MemberTable {
         }
     }
 
-    /** A change says that a peer has entered another state, or stays {@code SILENT} for another reason than before. */
+    /**
+     * A change says that a peer has entered another state, or that this host now has another reason to keep its routes
+     * to a peer whose agent gossip no longer hears ({@link PeerState#SILENT}).
+     */
     public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
 
     private final Policy policy;
@@ -92,7 +102,10 @@ public final class MemberTable {
     private final HeldSubnets subnets;
     private final HostRegister register;
 
-    /** The map has the peers that are routed to or still probed. It keeps gossip's order by name, to save sorting. */
+    /**
+     * This map has the peers that this host routes to or still probes. It keeps the order of insertion: gossip lists
+     * the peers by name, so sorting them later takes less work.
+     */
     private final Map<NodeName, PeerRecord> records = new LinkedHashMap<>();
 
     private final QuestionQueue<Silent> silent = new QuestionQueue<>();
@@ -105,7 +118,10 @@ public final class MemberTable {
     private @Nullable NodeName lastAnswerOf;
     private int left;
 
-    /** The last liveness probe found this host isolated, and no peer has been heard since. Probes are rarer then. */
+    /**
+     * This is true if the last liveness probe suggested that this host is cut off from the network, and no peer has
+     * been heard since. Probes are sent less often while it is true.
+     */
     private boolean alone;
 
     public MemberTable(Policy policy, KeyProofs proofs, HostRegister register, Evidence evidence) {
@@ -241,8 +257,8 @@ public final class MemberTable {
     }
 
     /**
-     * Keeps probing a peer whose routes are being removed, by making it {@code ABSENT}. Returns false if too many peers
-     * are absent, or if this peer cannot be probed or may have only a deleted mesh key.
+     * Keeps probing a peer whose routes are being removed ({@link PeerState#ABSENT}). Returns false if too many peers
+     * are in that state already, or if this peer cannot be probed or may have only a deleted mesh key.
      */
     private boolean beginAbsence(Silent peer, Departure why, long now) {
         if (absent.size() >= Absence.MAX_PEERS
@@ -276,7 +292,8 @@ public final class MemberTable {
         if (record instanceof Silent peer && peer.askedAt.isPresent()) {
             return answeredWhileSilent(peer, answer, now);
         }
-        // A lost peer's answer counts only after the route loop has taken its departure and removed the routes to it.
+        // A lost peer's answer counts only after departures() has reported the loss, so that the routes to the peer
+        // have been removed first.
         if (record instanceof Absent peer && !departures.containsKey(name)) {
             return answeredWhileAbsent(peer, answer, now);
         }
@@ -332,13 +349,17 @@ public final class MemberTable {
                 && lastAnswerAt.getAsLong() - peer.askedAt.orElseThrow() >= 0;
         peer.askedAt = OptionalLong.empty();
         Optional<Silence> found = Silence.after(answer, !keepsRoutesAlone() || othersAnswer);
-        // Probes are rarer while this host is alone. A failure to send does not start that while gossip hears peers.
+        // Probes are sent less often while this host seems cut off from the network (alone). A probe that could not be
+        // sent does not start that state while gossip still hears peers.
         alone = found.equals(Optional.of(Silence.ISOLATED))
                 && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         return found;
     }
 
-    /** Records whether the peer's host has answered, and starts or stops the timer that limits the routes to it. */
+    /**
+     * Records whether the peer's host has answered, and starts or stops the timer after which the routes to that host
+     * are removed.
+     */
     private void noteSilence(Silent peer, Silence known, long now) {
         if (known == Silence.REACHABLE || known == Silence.UNDERLAY) {
             lastAnswerAt = OptionalLong.of(now);
@@ -384,7 +405,10 @@ public final class MemberTable {
         return peer.hasRouteForQuestion() != hadRoute;
     }
 
-    /** Stops probing a lost peer if its time is up, it is barred, or its node IP is taken. Returns true if so. */
+    /**
+     * Stops probing a lost peer if the time limit for probing has passed, if the peer is no longer expected or allowed
+     * to return, or if another peer has its node IP. Returns whether probing has stopped.
+     */
     private boolean endAbsenceIfDue(Absent peer, Set<Ipv4> takenNodeIps, long now) {
         if (now - peer.until >= 0) {
             drop(peer, Event.TIME_IS_UP);
@@ -396,7 +420,10 @@ public final class MemberTable {
         return !records.containsKey(peer.name());
     }
 
-    /** Drops the peers restored from disk that have not answered in time, and lost peers no longer worth probing. */
+    /**
+     * Drops the peers restored from disk that have not answered in time, and stops probing the lost peers for which
+     * {@link #endAbsenceIfDue} finds a reason or that are no longer expected back.
+     */
     public void expire(long now) {
         register.takeEnded().forEach((name, cause) -> {
             departures.put(name, new Departure(cause, now));
@@ -466,17 +493,26 @@ public final class MemberTable {
                 told);
     }
 
-    /** Returns whether a host that is choosing a subnet wants another host's reserved one, or not its last one. */
+    /**
+     * Returns whether this agent objects to the subnet that the host {@code chooser} asks for. It objects if that
+     * subnet is reserved for another host, or if {@code chooser} had a different subnet before.
+     */
     public boolean objectsTo(Advertisement chooser) {
         return subnets.objectsTo(chooser);
     }
 
-    /** Returns the unheard, but still routed, peers that need a probe now. Pass each result to {@link #answered}. */
+    /**
+     * Returns the peers that need a liveness probe now, among the peers that this host routes to but gossip no longer
+     * hears. The caller must pass each probe's result to {@link #answered}.
+     */
     public List<Advertisement> due(long now) {
         return silent.due(peer -> alone && peer.silence == Silence.ISOLATED, now);
     }
 
-    /** Returns the peers no longer routed to that need a probe now. Add routes to {@link #absentAddresses} first. */
+    /**
+     * Returns the peers that need a liveness probe now, among the peers that this host no longer routes to. The caller
+     * must install routes to {@link #absentAddresses} before it sends the probes.
+     */
     public List<Advertisement> dueAbsent(long now) {
         return absent.due(peer -> true, now);
     }
@@ -502,8 +538,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns whether this host keeps its routes while it hears no peer. If all peers are ephemeral, their silence is
-     * no sign that this host is isolated, because an autoscaler may end them all at once.
+     * Returns whether this host keeps its routes while it hears no peer. If all peers are configured as short-lived
+     * (ephemeral), their silence is no sign that this host is isolated, because an autoscaler may end them all at once.
      */
     private boolean keepsRoutesAlone() {
         return policy.keepWhenIsolated()
@@ -530,12 +566,18 @@ public final class MemberTable {
         return !policy.keepWhenIsolated() || hosts < FEW;
     }
 
-    /** Gives peers more time to prove a valid mesh key after a key's deletion, as this agent was paused until now. */
+    /**
+     * Notes that this agent was paused until {@code now}. If a mesh key was deleted, the peers get more time to prove
+     * that they have one of the remaining keys.
+     */
     public void interrupted(long now) {
         keyExpiry.interrupted(now);
     }
 
-    /** Returns whether a mesh key was deleted here, and no peer has answered under a remaining key in time. */
+    /**
+     * Returns whether a mesh key was deleted on this host, and no peer has proven in time that it has one of the
+     * remaining keys.
+     */
     public boolean keyMayBeWrong() {
         return keyExpiry.keyMayBeWrong();
     }
@@ -587,9 +629,9 @@ public final class MemberTable {
     }
 
     /**
-     * Returns all advertisements, also those that duplicate a name or break the mesh's rules. A peer that gossip does
-     * not hear gets the lowest priority in subnet conflicts once {@link Policy#hold} has passed, or if the routes to it
-     * were removed for a while. So a live host can take over its subnet.
+     * Returns all advertisements, including those that duplicate a name or break the mesh's rules. A peer that gossip
+     * does not hear gets the lowest priority in subnet conflicts once {@link Policy#hold} has passed, or if its routes
+     * were removed and later restored. This lets a live host take over that peer's subnet.
      */
     public List<Advertisement> claims(long now) {
         List<Advertisement> claims = new ArrayList<>(runs.others());
@@ -600,7 +642,10 @@ public final class MemberTable {
         return claims;
     }
 
-    /** Returns the advertisement with its priority among a LAN's gateways. A gateway that misses a probe ranks last. */
+    /**
+     * Returns the advertisement to use when choosing among the hosts that forward to the same LAN (its gateways). If
+     * the sender of {@code claim} has not answered a liveness probe in time, the result has the lowest priority.
+     */
     public Advertisement advertised(Advertisement claim) {
         PeerRecord peer = routed(claim.name());
         if (peer == null || peer.claim.boot() != claim.boot()) {
@@ -609,7 +654,10 @@ public final class MemberTable {
         return peer instanceof Silent one && one.yieldsLans ? claim.ranked(claim.generation(), 0) : peer.claim;
     }
 
-    /** Returns the gateways that have not answered a probe in time, so that standby gateways should take their LANs. */
+    /**
+     * Returns the peers that forward to a LAN but have not answered a liveness probe in time. Other peers that
+     * advertise the same LAN should take over from them.
+     */
     public Set<NodeName> yielding() {
         return silent.peers()
                 .filter(peer -> peer.yieldsLans)
@@ -617,7 +665,10 @@ public final class MemberTable {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the peers that gossip no longer hears but this host still routes to, each with the reason for that. */
+    /**
+     * Returns the peers that gossip no longer hears but this host still routes to, each with the reason why the routes
+     * stay.
+     */
     public Map<NodeName, Silence> silent() {
         return silent.peers().collect(Collectors.toMap(PeerRecord::name, peer -> peer.silence));
     }
@@ -627,7 +678,10 @@ public final class MemberTable {
         return absent.peers().map(peer -> peer.claim).toList();
     }
 
-    /** Returns the lost peers that are probed through the tunnel, with only their tunnel addresses as subnets. */
+    /**
+     * Returns the lost peers that need a route so that they can be probed through the tunnel. Each result lists only
+     * the peer's own tunnel addresses in place of its subnets.
+     */
     public List<Peer> absentAddresses() {
         return absent.peers()
                 .filter(Absent::hasRouteForQuestion)

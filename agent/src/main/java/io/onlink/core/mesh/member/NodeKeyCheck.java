@@ -28,24 +28,38 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This check filters gossip for the {@link MemberTable}, so that no member can impersonate a known host that has a node
- * key (its own signing key). docs/internals/trust.md has the rules. A <em>claim</em> here is a host's advertisement.
- * Only the route loop's thread uses this class. Times are nanoseconds of a monotonic clock.
+ * This check filters gossip's list of members for the {@link MemberTable}, so that no member can impersonate a known
+ * host that has a node key (its own signing key). docs/internals/trust.md has the rules.
+ *
+ * <p>A <em>claim</em> here is an advertisement, in which a host states its name, node IP and subnets. It is
+ * <em>known</em> if the member table already has it. To get a <em>confirmation</em> of a claim, this agent sends random
+ * numbers to the claim's node IP. The advertising agent must return them, and any agent that it replaces must not
+ * answer.
+ *
+ * <p>Only the route loop's thread uses this class. Times are nanoseconds of a monotonic clock.
  */
 public final class NodeKeyCheck {
-    /** A host is asked at this interval to confirm a doubtful advertisement. A confirmation takes a second or more. */
+    /**
+     * A host is asked again at this interval to confirm that an advertisement is its own, which takes a second or more.
+     */
     static final Duration RETRY = Duration.ofSeconds(2);
 
-    /** A refused advertisement is reported only after this time, in which gossip drops a restarted agent's old one. */
+    /**
+     * An advertisement is reported as refused only after this time, so that gossip can first drop the outdated
+     * advertisement of an agent that has restarted.
+     */
     static final Duration QUIET = Duration.ofSeconds(10);
 
-    /** For this long after a key rotation, new hosts must prove the new key. Gossip drops old-key hosts by then. */
+    /**
+     * For this long after the mesh key is changed, a host that was not among the new key's recipients must prove that
+     * it has that key. After this time, gossip has dropped the hosts that have only the old key.
+     */
     static final Duration AFTER_ROTATION = Duration.ofMinutes(1);
 
     /** One call of {@link #filter} verifies at most this many signatures. Further ones wait for a later call. */
     static final int MAX_SIGNATURES = 1000;
 
-    /** One call of {@link #filter} asks at most this many hosts to confirm their advertisements. */
+    /** One call of {@link #filter} asks at most this many hosts to confirm that an advertisement is their own. */
     static final int MAX_QUESTIONS = 20;
 
     private final MemberTable members;
@@ -53,7 +67,10 @@ public final class NodeKeyCheck {
     private final Exclusions exclusions;
     private final BiConsumer<Advertisement, Advertisement> confirm;
 
-    /** The map has the advertisements that are not accepted yet, by the boot ids of their agents. */
+    /**
+     * For each advertisement that is not accepted yet, the map says since when it waits and when to ask its sender
+     * next. The key is the sender's boot id, a random number that identifies one run of an agent.
+     */
     private Map<Long, Doubt> doubts = Map.of();
 
     private IdentityHashMap<Advertisement, Boolean> signatures = new IdentityHashMap<>();
@@ -67,7 +84,10 @@ public final class NodeKeyCheck {
 
     private record Question(Advertisement claim, Advertisement known, Doubt doubt) {}
 
-    /** {@code confirm} takes a new and a known advertisement, and asks the advertiser to confirm the new one. */
+    /**
+     * Creates the check. The callback {@code confirm} takes a new advertisement and the accepted one that it would
+     * replace (or else the new one again). It asks the agent at the new one's address to confirm having sent it.
+     */
     public NodeKeyCheck(
             MemberTable members,
             ClaimPolicy rules,
@@ -80,10 +100,11 @@ public final class NodeKeyCheck {
     }
 
     /**
-     * Returns the authentic part of gossip's list of members. It also stops routing to hosts that were removed from the
-     * mesh, or left out of a key rotation.
+     * Returns the authentic part of gossip's list of members. This method also stops routing to hosts that were removed
+     * from the mesh, or were not among the recipients of a new mesh key.
      *
-     * @param confirmed the advertisements that were confirmed since the last call, each by the agent at its address
+     * @param confirmed the advertisements that the agents at the advertised addresses have confirmed as their own since
+     *     the last call
      */
     public MembershipSnapshot filter(MembershipSnapshot heard, Collection<Advertisement> confirmed, long now) {
         if (exclusions.hasNews()) {
@@ -97,7 +118,8 @@ public final class NodeKeyCheck {
         pass.addPreferred();
         pass.ask();
         exclusions.heard(pass.removed);
-        // A confirmed claim displaces all others at its node IP, even an older claim with a higher generation.
+        // If the agent at a node IP has confirmed an advertisement as its own, those of other agents for that node IP
+        // are dropped, even an older one with a higher generation (a number that grows with each agent start).
         for (Advertisement winner : pass.winners) {
             pass.alive.removeIf(run -> run.nodeIp().equals(winner.nodeIp()) && run.boot() != winner.boot());
         }
@@ -137,7 +159,10 @@ public final class NodeKeyCheck {
         return left;
     }
 
-    /** Returns when {@link #filter} must run again, or nothing if no advertisement or removal is pending. */
+    /**
+     * Returns when {@link #filter} must run again, or nothing if no advertisement awaits a decision and no removal of a
+     * host from the mesh is pending.
+     */
     public OptionalLong dueAt(long now) {
         return exclusions.hasNews() ? OptionalLong.of(now) : dueAt;
     }
@@ -147,7 +172,10 @@ public final class NodeKeyCheck {
         return rejections;
     }
 
-    /** Returns the hosts that are not routed to until they prove the new mesh key, or {@link #AFTER_ROTATION} ends. */
+    /**
+     * Returns the hosts that get no routes after a change of the mesh key, until they prove that they have the new key
+     * or {@link #AFTER_ROTATION} has passed.
+     */
     public List<NodeName> unconfirmed() {
         return unconfirmed;
     }
@@ -157,7 +185,10 @@ public final class NodeKeyCheck {
         final List<Advertisement> alive = new ArrayList<>();
         final List<Advertisement> winners = new ArrayList<>();
 
-        /** These known advertisements must stay in the filter's output to outrank a weaker one with the same name. */
+        /**
+         * These advertisements were accepted earlier. {@link #filter} must return them too, so that each wins against a
+         * competing advertisement with the same host name.
+         */
         final Set<Advertisement> preferred = new HashSet<>();
 
         final List<Advertisement> removed = new ArrayList<>();
@@ -167,7 +198,10 @@ public final class NodeKeyCheck {
         final List<Rejection> rejected = new ArrayList<>();
         final Set<NodeName> waiting = new TreeSet<>();
 
-        /** Several advertisements use the same new host name. One is picked now, and the others are checked later. */
+        /**
+         * This is true if several advertisements use the same new host name. The member table picks one of them now,
+         * and {@link #filter} must run again to check the others against it.
+         */
         boolean undecided;
 
         private final MembershipSnapshot heard;
@@ -204,7 +238,10 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Restores known advertisements that a member has overwritten in gossip, so that no weaker rival wins. */
+        /**
+         * Adds each advertisement in {@link #preferred} that is missing from the result because a member has
+         * overwritten it in gossip. Otherwise, a competing advertisement with the same host name would win.
+         */
         void addPreferred() {
             if (!preferred.isEmpty()) {
                 Set<List<?>> passed = alive.stream()
@@ -216,7 +253,10 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Asks hosts to confirm their doubtful advertisements, beginning with those that have waited longest. */
+        /**
+         * Asks hosts to confirm that advertisements which are not accepted yet are their own. The most overdue requests
+         * are sent first.
+         */
         void ask() {
             questions.sort(Comparator.comparingLong(question -> question.doubt.askAt - now));
             for (Question question : questions.subList(0, Math.min(questions.size(), MAX_QUESTIONS))) {
@@ -225,7 +265,10 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Returns whether both advertisements are equal, ignoring the seniority if that of {@code claim} is 0. */
+        /**
+         * Returns whether both advertisements are equal. Their seniority (the rank by who claimed subnets first) is
+         * ignored if {@code claim} has the seniority 0, which means that it has no rank yet.
+         */
         @SuppressWarnings("ReferenceEquality") // An unchanged advertisement is usually the same object.
         private boolean isSame(Advertisement claim, Advertisement known) {
             return claim == known
@@ -238,10 +281,11 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the advertisement {@code claim} may use its node IP. A node IP belongs to the node key known
-         * at that address, also across agent restarts, so any other advertiser needs a confirmation from that address.
+         * Returns whether the advertisement {@code claim} may use its node IP. A node IP belongs to the signing key
+         * that was accepted for it, also across agent restarts. An advertisement without that key's signature counts
+         * only if the agent at that node IP confirms having sent it.
          *
-         * @param named the known advertisement with the same host name, if any
+         * @param named the already accepted advertisement with the same host name, if any
          */
         private boolean mayUseAddress(Advertisement claim, @Nullable Advertisement named) {
             Advertisement known = named != null && named.nodeIp().equals(claim.nodeIp()) ? named : at(claim.nodeIp());
@@ -249,7 +293,8 @@ public final class NodeKeyCheck {
                 return true;
             }
             if (isEarlierRun(claim, known)) {
-                // The host's newer agent wins, but the older agent's advertisement is needed if the newer one leaves.
+                // The advertisement is from an earlier run of the host's agent. The later run's advertisement wins, but
+                // this one is needed if the later run leaves the mesh.
                 if (isHeard(known)) {
                     preferred.add(known);
                 }
@@ -267,7 +312,10 @@ public final class NodeKeyCheck {
                     && isSigned(claim);
         }
 
-        /** Returns whether {@code claim} replaces the {@code known} advertisement; the advertiser must confirm it. */
+        /**
+         * Returns whether the advertisement {@code claim} replaces {@code known}, the accepted one with the same node
+         * IP. For that, the agent at that node IP must confirm having sent {@code claim}.
+         */
         private boolean takeOver(Advertisement claim, Advertisement known) {
             boolean sameName = claim.name().equals(known.name());
             if (sameName && rules.namesKey(known) && !rules.namesKey(claim)) {
@@ -303,7 +351,8 @@ public final class NodeKeyCheck {
             if (isHeard(known)
                     && claim.boot() != known.boot()
                     && !known.subnets().isEmpty()) {
-                // Stripped of subnets and seniority, the new advertisement loses, and is reported as a duplicate name.
+                // Without subnets and without a rank, the new advertisement loses against the accepted one with the
+                // same host name, and is reported as a duplicate name.
                 alive.add(claim.withoutRights());
                 preferred.add(known);
             } else if (claim.key().equals(known.key()) && isSigned(claim)) {
@@ -315,9 +364,10 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the agent at the advertised address has confirmed the advertisement {@code claim}. If not,
-         * that advertisement is held back, and that agent is asked. If {@code claim} differs from {@code known}, and
-         * either host is behind a shared NAT address, {@code claim} is held back without asking.
+         * Returns whether the agent at the advertised address has confirmed that it sent the advertisement
+         * {@code claim}. If not, {@code claim} is not accepted yet, and that agent is asked to confirm it. No agent is
+         * asked, and the result is false, if {@code claim} differs from {@code known} and either host is behind a
+         * shared NAT address.
          */
         private boolean confirmOrAsk(Advertisement claim, Advertisement known, String reason) {
             if (!claim.equals(known) && (claim.hasPlaceholder() || known.hasPlaceholder())) {
@@ -343,7 +393,10 @@ public final class NodeKeyCheck {
             return false;
         }
 
-        /** Holds back the advertisement {@code claim}, and keeps {@code known} if gossip has overwritten it. */
+        /**
+         * Records that the advertisement {@code claim} is not accepted yet. If it has overwritten the accepted
+         * advertisement {@code known} in gossip, {@code known} is added to the result in its place.
+         */
         private Doubt doubt(Advertisement claim, @Nullable Advertisement known, String reason) {
             Doubt doubt = doubts.getOrDefault(claim.boot(), new Doubt(now, now));
             doubted.put(claim.boot(), doubt);
@@ -377,7 +430,10 @@ public final class NodeKeyCheck {
             return runs.contains(run.boot());
         }
 
-        /** Returns the known host with this node IP, or null. Among several hosts, the most senior one is returned. */
+        /**
+         * Returns the known host with this node IP, or null. Among several hosts, the one that claimed its subnets
+         * first is returned.
+         */
         private @Nullable Advertisement at(Ipv4 nodeIp) {
             if (byAddress == null) {
                 byAddress = members.peers().stream()

@@ -23,19 +23,25 @@ abstract sealed class PeerRecord {
         return claim.name();
     }
 
-    /** Gossip hears the agent of an alive peer, so its record needs nothing but the peer's advertisement. */
+    /** This record describes a peer whose agent gossip reports as alive. It needs only the peer's advertisement. */
     static final class Alive extends PeerRecord {
         Alive(Advertisement claim) {
             super(claim, PeerState.ALIVE);
         }
     }
 
-    /** Gossip does not hear the agent of such a peer, so this agent probes the peer's kernel for a sign of life. */
+    /**
+     * This record describes a peer whose agent no longer answers in gossip. This agent probes the peer's kernel to find
+     * out whether the host is still up.
+     */
     abstract static sealed class Unheard extends PeerRecord {
         /** Gossip stopped hearing the peer's agent at this time. */
         final long silentSince;
 
-        /** The time limit on routes to this unheard peer counts from this time. It is empty while no limit applies. */
+        /**
+         * The setting {@code hold}, which limits how long a peer keeps its routes while its agent does not answer,
+         * counts from this time. The value is empty while that limit does not apply.
+         */
         OptionalLong holdSince = OptionalLong.empty();
 
         /** The peer's host has answered a probe through the tunnel since gossip stopped hearing its agent. */
@@ -58,7 +64,10 @@ abstract sealed class PeerRecord {
         /** Returns the host's rank among the hosts whose liveness probes are due. The lowest rank is probed first. */
         abstract long rank(long now);
 
-        /** Notes a probe, and returns its target. A target without subnets is probed only on the underlay. */
+        /**
+         * Records that a liveness probe is sent now, and returns the advertisement of the host to probe. If that
+         * advertisement has no subnets, the host is probed only on the underlay, not through the tunnel.
+         */
         abstract Advertisement ask(long turn, long now);
     }
 
@@ -73,16 +82,22 @@ abstract sealed class PeerRecord {
         /** The pending liveness probe was sent at this time. It is empty if no probe awaits a result. */
         OptionalLong askedAt = OptionalLong.empty();
 
-        /** The peer is a LAN's gateway and has not answered a probe in time, so a standby gateway should take over. */
+        /**
+         * This is true if the peer is a LAN's gateway and has not answered a probe in time, so that a standby gateway
+         * should take over.
+         */
         boolean yieldsLans;
 
         /** This agent knows the peer only from its state directory, and has had no answer from it yet. */
         boolean cached;
 
-        /** The routes to the peer were removed for a while, so another host may have taken its subnet. */
+        /** This is true if the routes to the peer were removed for a while, so another host may have its subnet now. */
         private boolean wasAbsent;
 
-        /** This is the serial number of the host's last probe. A host with 0 is probed before all others. */
+        /**
+         * This is the serial number of the last liveness probe of this peer. It is 0 before the first probe, which puts
+         * the peer ahead of all peers that were already probed.
+         */
         private long turn;
 
         Silent(Advertisement claim, long now) {
@@ -90,7 +105,7 @@ abstract sealed class PeerRecord {
             answeredAt = now;
         }
 
-        /** Creates the record of a lost peer that is routed to again, because it has answered through the tunnel. */
+        /** Creates the record of a peer that gets its routes back, because it has answered through the tunnel. */
         Silent(Absent before, long now) {
             super(before.claim, PeerState.SILENT, before.silentSince, now);
             silence = Silence.REACHABLE;
@@ -116,7 +131,10 @@ abstract sealed class PeerRecord {
             return claim;
         }
 
-        /** Returns whether this unheard peer ranks last in subnet conflicts, so a live host can take its subnets. */
+        /**
+         * Returns whether this peer loses to a live host that claims the same subnets. That is so if the peer's routes
+         * were removed for a while, or if its agent has not answered for the time {@code hold}.
+         */
         boolean ranksLast(Duration hold, long now) {
             return wasAbsent || now - silentSince >= hold.toNanos();
         }

@@ -3,10 +3,11 @@ package io.onlink.core.mesh.member;
 /**
  * A peer is in one of these states, which the {@link MemberTable} changes.
  *
- * <p>The end of an agent is not the end of its host: the kernel goes on forwarding. So a peer that gossip no longer
- * hears is only silent, and this agent asks the peer's kernel for a sign of life. {@link Silence} has the last answer.
- * A peer whose kernel does not answer loses its routes. The peer is absent for ten minutes, in which an answer through
- * the tunnel brings the routes back. After that the peer is gone, and only its agent can bring it back.
+ * <p>When an agent stops, its host's kernel goes on forwarding. So a peer whose agent no longer answers in gossip is
+ * only silent, and this agent probes the peer's kernel. {@link Silence} has the result of the last probe. If the kernel
+ * does not answer, this host removes its routes to the peer. The peer is then absent for ten minutes, in which an
+ * answer through the tunnel restores the routes. After that the peer is gone, and gets routes again only when its agent
+ * answers in gossip.
  *
  * <pre>
  *         agent unheard            no answer            ten minutes          forget
@@ -36,8 +37,9 @@ package io.onlink.core.mesh.member;
  * a short-lived peer loses its routes              FORMER             removed
  * </pre>
  *
- * <p>After a restart of this agent, its stored peers start as silent. A peer whose kernel cannot be asked without
- * routes is gone at once. {@link Absence} says how an absent peer is asked.
+ * <p>After a restart of this agent, the peers from its state directory start as silent. A peer skips the state absent
+ * and is gone at once if its kernel cannot be probed after its routes are removed. {@link Absence} says how an absent
+ * peer is probed.
  */
 public enum PeerState {
     ALIVE,
@@ -50,7 +52,10 @@ public enum PeerState {
         return this == ALIVE || this == SILENT;
     }
 
-    /** A reason says why a peer enters a state. A {@link Departure} ends routes to it; a {@link Silence} keeps them. */
+    /**
+     * A reason says why a peer enters a state. With a {@link Departure}, this host removes its routes to the peer; with
+     * a {@link Silence}, it keeps them.
+     */
     public sealed interface Reason permits Departure, Silence, Event {}
 
     /** These reasons for a peer's change of state are neither a {@link Departure} nor a {@link Silence}. */

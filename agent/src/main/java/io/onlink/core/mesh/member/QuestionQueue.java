@@ -13,19 +13,26 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The queue schedules liveness probes of peers that gossip no longer hears, in turns and at a limited rate. One queue
- * has the peers still routed to, and another has the rest. Times are nanoseconds of a monotonic clock.
+ * The queue schedules liveness probes of peers whose agents no longer answer in gossip, in turns and at a limited rate.
+ * The {@link MemberTable} has one queue for such peers that still have routes, and one for such peers whose routes were
+ * removed. Times are nanoseconds of a monotonic clock.
  */
 final class QuestionQueue<P extends PeerRecord.Unheard> {
     /** At most this many hosts are probed per {@link #ROUND}. A probe opens about 17 sockets, which delays gossip. */
     static final int MAX_ASKED = 100;
 
-    /** A round has only this many probes if their targets are no longer routed to, or if this host seems isolated. */
+    /**
+     * This lower limit of probes per {@link #ROUND} applies to peers whose routes were removed, and while no other host
+     * answers this one.
+     */
     static final int MAX_ASKED_ALONE = 3;
 
     static final Duration ROUND = Duration.ofMillis(625);
 
-    /** The probes so far have used up the rate limit until this time, which may be up to one round ahead. */
+    /**
+     * Each probe takes a share of a {@link #ROUND} from the rate limit. The shares of the probes so far end at this
+     * time, which may be about one round in the future.
+     */
     private OptionalLong usedUntil = OptionalLong.empty();
 
     /** This is true while some liveness probes are due, but are delayed by the rate limit. */
@@ -50,7 +57,10 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
         return peers.size();
     }
 
-    /** Returns the hosts to probe now. For hosts that match {@code alone}, the limit is {@link #MAX_ASKED_ALONE}. */
+    /**
+     * Returns the hosts to probe now. Hosts that match {@code alone} are probed at the lower rate of
+     * {@link #MAX_ASKED_ALONE} per {@link #ROUND}.
+     */
     List<Advertisement> due(Predicate<P> alone, long now) {
         List<P> due = peers().filter(peer -> dueAt(peer) - now <= 0)
                 .sorted(Comparator.comparingLong(peer -> peer.rank(now)))

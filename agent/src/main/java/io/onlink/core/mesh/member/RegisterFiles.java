@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The {@link HostRegister} keeps its records in these four state files. Each parameter has the name of its file. */
+/**
+ * The {@link HostRegister} keeps its records of other hosts in these four state files. Each record component is named
+ * after its file.
+ */
 public record RegisterFiles(
         Stored<KnownNode> nodes, Stored<FormerHost> former, Stored<Reserved> reserved, Stored<DeadHost> dead) {
     /** A {@link HostRegister} that gets this value starts empty, and writes nothing to disk. */
@@ -17,13 +20,13 @@ public record RegisterFiles(
 
     /**
      * Reads the four state files, and merges their lines into one record for each host. The files are written one by
-     * one, so they can disagree after a crash. The file {@code nodes} then decides which hosts still belong to the
-     * mesh, except for the hosts that match {@code removed}.
+     * one, so they can disagree after a crash. A host counts as part of the mesh only if the file {@code nodes} lists
+     * it and it does not match {@code removed}.
      */
     Map<NodeName, HostRecord> read(Predicate<KnownNode> removed) {
         Map<NodeName, HostRecord> records = new LinkedHashMap<>();
-        // The file lists hosts in the order in which they were lost. Negative numbers sort them before all hosts that
-        // are lost while this agent runs.
+        // The files "former" and "reserved" list hosts in the order in which this host lost contact with them. Negative
+        // numbers sort these hosts before all hosts with which contact is lost while this agent runs.
         long number = Long.MIN_VALUE;
         for (FormerHost line : former.last()) {
             HostRecord host = new HostRecord(line.node());

@@ -28,12 +28,14 @@ import java.util.stream.Stream;
  * agent of the host where the user runs them. It sends signed requests, called orders, to the other hosts.
  */
 public final class Coordinator {
-    /** On average, this many members tell a joining host which hosts were removed or forgotten. */
+    /**
+     * On average, this many members send a joining host the results of {@code onlink remove} and {@code onlink forget}.
+     */
     private static final int WITNESSES = 8;
 
     /**
-     * Messages to a joining host are repeated for this long, because that host ignores senders that it has not learned
-     * yet.
+     * Messages to a joining host are repeated for this long, because that host ignores a sender until it has learned
+     * through gossip that the sender is a member.
      */
     private static final Duration SPREAD = Duration.ofSeconds(10);
 
@@ -48,8 +50,8 @@ public final class Coordinator {
     private final RandomGenerator random;
 
     /**
-     * This set has the boot ids (ids of agent runs) of the removed hosts that this agent has already notified of their
-     * removal, or has skipped at random. They are not notified again.
+     * This set has the boot ids (ids of agent runs) of the removed hosts that this agent need not notify of their
+     * removal any more. It has either notified them, or skipped them at random so that only a few members do so.
      */
     private Set<Long> told = Set.of();
 
@@ -92,7 +94,8 @@ public final class Coordinator {
     }
 
     /**
-     * Plans a rotation of the mesh key. Writes to {@code out} either a plan for {@link #rotate}, or why none exists.
+     * Plans a rotation of the mesh key. Writes to {@code out} either a plan for {@link #rotate}, or the reason why the
+     * key cannot be rotated.
      */
     public void plan(boolean force, Transcript out) {
         if (!parts.store.keyring().secret()) {
@@ -106,7 +109,8 @@ public final class Coordinator {
 
     /**
      * Rotates the mesh key by the plan that an earlier command has left in {@code planned}, and reports to {@code out}.
-     * {@code approval} is the signature of the mesh's authority key, or "-" if there is none.
+     * {@code approval} is a signature by the mesh's authority (a key that must approve such changes), or "-" if there
+     * is no signature.
      */
     public void rotate(Transcript planned, String approval, Transcript out) {
         planned.takePlan()
@@ -116,14 +120,18 @@ public final class Coordinator {
                         () -> out.fail("the agent no longer has the plan; run the command again"));
     }
 
-    /** Writes the hosts that are lost but have not left the mesh to {@code out}, where {@link #forget} finds them. */
+    /**
+     * Writes to {@code out} the hosts that have stopped answering without leaving the mesh. {@link #forget} later reads
+     * that list from {@code out}.
+     */
     public void listGone(Transcript out) {
         new Forget(parts, out).list();
     }
 
     /**
-     * Makes all members forget the lost hosts that {@link #listGone} has written to {@code listed}, and reports to
-     * {@code out}. {@code approval} is the signature of the mesh's authority key, or "-" if there is none.
+     * Makes all members stop waiting for the unreachable hosts that {@link #listGone} has written to {@code listed},
+     * and reports to {@code out}. {@code approval} is a signature by the mesh's authority (a key that must approve such
+     * changes), or "-" if there is no signature.
      */
     public void forget(Transcript listed, String approval, Transcript out) {
         listed.forgetting()
@@ -132,7 +140,10 @@ public final class Coordinator {
                         () -> out.fail("the agent no longer has the list; run the command again"));
     }
 
-    /** Writes to {@code out} the text that the mesh's authority key must sign to approve removing the named host. */
+    /**
+     * Writes to {@code out} the text that the mesh's authority (a key that must approve host removals) has to sign for
+     * the removal of the named host.
+     */
     public void describe(NodeName name, Transcript out) {
         target(name, out).ifPresent(host -> out.propose(Removal.statement(host.node())));
     }
@@ -155,7 +166,8 @@ public final class Coordinator {
     }
 
     /**
-     * Looks for a host among the members, the rejected hosts, the former members and the removed hosts, in that order.
+     * Looks for the named host among the members, the live hosts that this agent has not accepted as peers, the former
+     * members, and the hosts that were removed by command, in that order.
      */
     private Optional<Host> findAnywhere(NodeName name) {
         Optional<Host> member = parts.hosts.find(name);
@@ -256,8 +268,8 @@ public final class Coordinator {
     }
 
     /**
-     * Tells hosts that have joined or returned which hosts were removed or forgotten. Call it after each route
-     * reconciliation.
+     * Tells hosts that have joined or returned about earlier {@code onlink remove} and {@code onlink forget} commands.
+     * Call this method after each route reconciliation.
      *
      * @param alive the advertisements of all hosts that are alive according to gossip
      */
@@ -278,7 +290,8 @@ public final class Coordinator {
 
     /**
      * Sends the list of removed hosts to the hosts that have just joined or returned, and to removed hosts that still
-     * gossip. In a large mesh, this host picks only a random share of them.
+     * gossip. In a large mesh, this host sends the list to only a random share of these receivers, because the other
+     * members send it too.
      */
     private void spreadRemovals(List<Host> arrived, int meshSize) {
         List<Removal> removals = parts.hosts.exclusions.removals();

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * This class implements {@code onlink forget}: it finds the hosts that are lost but have not left the mesh, and makes
- * all members stop waiting for them.
+ * This class implements {@code onlink forget}: it finds the hosts that have stopped answering without leaving the mesh,
+ * and makes all members stop waiting for those hosts to return.
  */
 final class Forget {
     private final Coordinator.Parts parts;
@@ -29,8 +29,9 @@ final class Forget {
     }
 
     /**
-     * Finds the hosts that are lost but have not left the mesh, and proposes to the user to forget them. The other
-     * members are asked for such hosts too, because some may have been lost before this host joined.
+     * Finds the hosts that have stopped answering without leaving the mesh, and proposes them to the user for
+     * {@code onlink forget}. The other members are asked for such hosts too, because some may have vanished before this
+     * host joined.
      */
     void list() {
         List<Host> asked = members().filter(host -> host.obstacle().isEmpty()).toList();
@@ -41,7 +42,7 @@ final class Forget {
         parts.orders().send(asked, host -> question, Planning.PATIENCE, this::propose);
     }
 
-    /** Returns this host and the other members of the mesh, except for the members that are lost. */
+    /** Returns this host and the other members of the mesh, except for the members that have stopped answering. */
     private Stream<Host> members() {
         return Stream.concat(
                 Stream.of(parts.self().host()), parts.hosts().all().stream().filter(host -> !host.isGone()));

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * This class stores which lost hosts the latest {@code onlink forget} commands have dropped from the mesh. A member
- * that was offline gets these lists when it returns, so that it does not reintroduce the dropped hosts.
+ * This class stores which unreachable hosts the latest {@code onlink forget} commands have dropped from the mesh. A
+ * member that was offline gets these lists when it returns, so that it does not reintroduce the dropped hosts.
  */
 public final class Forgettings {
     /** At most this many {@code forget} commands are kept, and passed to a host that joins or returns. */
@@ -47,8 +47,8 @@ public final class Forgettings {
     }
 
     /**
-     * Stores a {@code forget} command. Returns false if the command is too old to keep. The caller must then skip it,
-     * because this host may have applied it before.
+     * Stores an {@code onlink forget} command. Returns false if the command is too old to keep. The caller must then
+     * not apply the command, because this host may have applied it before.
      */
     boolean add(Forgetting run) {
         runs.add(run);

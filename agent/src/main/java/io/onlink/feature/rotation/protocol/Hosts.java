@@ -35,8 +35,8 @@ public final class Hosts {
     }
 
     /**
-     * Returns the former members that vanished without announcing it, and may still have the current mesh key. The host
-     * that was lost last comes last.
+     * Returns the former members that vanished without announcing their departure, and may still have the current mesh
+     * key. The host that vanished most recently comes last.
      */
     List<FormerHost> lostWithKey() {
         return register.former().stream()
@@ -72,7 +72,7 @@ public final class Hosts {
         return new Host(entry.node(), chooses ? Host.State.CHOOSING : Host.State.ALIVE, claim.boot());
     }
 
-    /** Returns the peers that this host routes to, and the lost hosts that are expected back, sorted by name. */
+    /** Returns the peers that this host routes to, and the unreachable hosts that are expected back, sorted by name. */
     List<Host> all() {
         return register.members().stream()
                 .map(Hosts::host)

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 
 /** This class sends a signed request (an order) to many hosts, repeats it, and collects their signed receipts. */
 public final class Orders {
-    /** A request is sent again if its host has not answered with a receipt within this time. */
+    /** A request is sent again if its receiver has not answered within this time. */
     private static final Duration REPEAT = Duration.ofMillis(500);
 
     /**
@@ -39,7 +39,8 @@ public final class Orders {
 
     /**
      * A host can be unreachable for this long without gossip noticing, so requests to all members are repeated for this
-     * long. Gossip detects any longer outage, and then also the host's return.
+     * long. Gossip detects any longer outage, and then also the host's return, at which the host is told what it has
+     * missed.
      */
     private static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
 
@@ -50,7 +51,7 @@ public final class Orders {
     private final RandomGenerator random;
     private final List<Delivery> deliveries = new ArrayList<>();
 
-    /** Creates the sender. Outside of tests, {@code random} must be secure, because it generates the request ids. */
+    /** Creates an instance. Outside of tests, {@code random} must be secure, because it generates the request ids. */
     public Orders(Self self, Hosts hosts, Recipient own, RotationIo link, RandomGenerator random) {
         this.self = self;
         this.hosts = hosts;
@@ -107,8 +108,8 @@ public final class Orders {
     }
 
     /**
-     * Accepts a host's reply (a receipt) to a pending request. The reply must be signed with the key that the host had
-     * when the request was first sent.
+     * Accepts a host's reply (a receipt) to a pending request. The reply must be signed with the signing key that the
+     * replying host had when the request was first sent.
      */
     public void receive(byte[] frame) {
         Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
@@ -130,21 +131,21 @@ public final class Orders {
     }
 
     /**
-     * A letter is the signed request to one host, with the hash that the host's reply must quote. Letters with the same
-     * request share one copy of it, because a request can be long.
+     * This record has a signed request, its receiver, and the request's hash, which the reply must quote. Records with
+     * the same request share one copy of it, because a request can be long.
      */
     private record Letter(Host to, Signed order, ByteString hash) {}
 
-    /** A delivery tracks the requests and the receipts of one call of {@link #send}. */
+    /** This class tracks the requests that one call of {@link #send} sends, and the replies (receipts) to them. */
     private final class Delivery {
-        /** The map has the requests that have no receipt yet, by the name of their receiver. */
+        /** This map has the requests that are not answered yet, by the name of their receiver. */
         private final Map<NodeName, Letter> open = new HashMap<>();
 
         final Map<NodeName, Receipt> receipts = new HashMap<>();
 
         /**
-         * This set has the hosts that the replies report as possibly unknown to this host. Each name is kept once,
-         * because thousands of replies may list it.
+         * A reply can name hosts that the replying host knows, and that may be missing from the request's receivers.
+         * This set has those names. Each name is kept once, because thousands of replies may list it.
          */
         private final Set<NodeName> others = new HashSet<>();
 
@@ -165,7 +166,10 @@ public final class Orders {
                     new Round<>(peers, new Round.Pace(PER_TICK, REPEAT, patience.dividedBy(REPEAT)), this::transmit);
         }
 
-        /** Returns a host's request. It is signed only when needed, so a large mesh does not block the thread. */
+        /**
+         * Returns the signed request for {@code host}. The request is created only when it is first needed, so that
+         * signing for all hosts of a large mesh at once does not block the calling thread.
+         */
         Letter letterTo(Host host) {
             return open.computeIfAbsent(host.name(), name -> {
                 Signed signed = order.apply(host);
@@ -178,7 +182,8 @@ public final class Orders {
         }
 
         /**
-         * Stores a host's reply. To save memory, its list of other hosts keeps only names that no earlier reply had.
+         * Stores a host's reply. A reply can name hosts that may be missing from the request's receivers. To save
+         * memory, the stored reply keeps only the names that no earlier reply had.
          */
         void take(Host sender, Receipt receipt) {
             open.remove(sender.name());
@@ -216,8 +221,8 @@ public final class Orders {
         }
 
         /**
-         * Sends the request once. It is addressed by boot id, which is looked up for each attempt, because the
-         * receiver's agent gets a new boot id when it restarts.
+         * Sends the host {@code to} its request once. The request is addressed by boot id (the id of an agent run),
+         * which is looked up for each attempt, because the receiver's agent gets a new boot id when it restarts.
          */
         private void transmit(Host to, Attempt attempt) {
             Host latest = hosts.find(to.name()).orElse(to);

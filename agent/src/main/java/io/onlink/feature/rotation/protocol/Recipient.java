@@ -28,12 +28,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recipient carries out the signed requests (orders) to rotate the mesh key, or to remove or forget hosts. They
- * come from the host that runs the command, which may be this host. Each step of a rotation is on the disk before its
- * receipt goes out.
+ * This class carries out the signed requests (orders) to rotate the mesh key, or to remove or forget hosts. The
+ * requests come from the host that runs the command, which may be this host. Each step of a rotation is stored on disk
+ * before this host sends its reply (a receipt).
  *
- * <p>In the first step, the recipient promises to follow a rotation: it stores the number of that rotation, and refuses
- * lower numbers from then on.
+ * <p>Rotations are numbered. In the first step of a rotation, this host promises to follow it: the host stores the
+ * rotation's number, and refuses rotations with lower numbers from then on.
  */
 public final class Recipient {
     private static final int QUESTIONS_A_SECOND = 5;
@@ -45,7 +45,10 @@ public final class Recipient {
     private final Listener listener;
     private final TokenBucket questions;
 
-    /** This key pair decrypts the new mesh key of the current rotation. It is null when no such key is awaited. */
+    /**
+     * During a key rotation, the new mesh key is sent to this host encrypted for this key pair. The field is null when
+     * this host is not waiting for a new mesh key.
+     */
     private @Nullable KeyBox box;
 
     /**
@@ -59,8 +62,8 @@ public final class Recipient {
         void keysChanged(String what, NodeName by);
 
         /**
-         * Reports that the host {@code by} has removed a host from the mesh. The listener must then make the route loop
-         * apply that removal.
+         * Reports that the host {@code by} has removed a host from the mesh. The listener must then make the agent
+         * reconcile its routes, so that the removal takes effect.
          */
         void removed(Removal removal, NodeName by);
     }
@@ -76,7 +79,11 @@ public final class Recipient {
         }
     }
 
-    /** This record has the last step (1 to 4) that this host has taken in a key rotation, and that rotation's id. */
+    /**
+     * This record has the last step that this host has taken in a key rotation, and that rotation's id
+     * ({@code ballot}). The steps are: 1 promise to take part, 2 install the new key, 3 encrypt with it, 4 retire the
+     * old keys.
+     */
     private record Taken(int step, Ballot ballot) {
         static Optional<Taken> parse(String line) {
             return line.matches("[1-4] .*")
@@ -100,8 +107,9 @@ public final class Recipient {
     }
 
     /**
-     * Carries out a signed request, and returns the signed receipt. A request is ignored unless a peer or this host has
-     * signed it. A request that only asks for information is also ignored if it exceeds the rate limit.
+     * Carries out a signed request, and returns the signed reply (a receipt). A request is ignored unless a peer or
+     * this host has signed it. A request that only asks for information is also ignored if more such requests arrive
+     * than {@link #QUESTIONS_A_SECOND} allows.
      */
     public Optional<byte[]> handle(byte[] frame) {
         Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
@@ -160,8 +168,9 @@ public final class Recipient {
     }
 
     /**
-     * Returns the hosts that this host knows, and that the sender of the request may have missed. Usually the request's
-     * recipients are exactly the hosts that gossip reports as alive here; then only unreachable hosts are listed.
+     * Returns the hosts that this host knows, and that the sender of {@code order} may have left out of the order's
+     * receivers. Usually the receivers are exactly the hosts that this host's gossip reports as alive; then only
+     * unreachable hosts are returned.
      */
     private List<NodeName> others(Order order) {
         if (order.getRecipients().isEmpty()) {
@@ -249,8 +258,8 @@ public final class Recipient {
         } else if (done == 0 && !self.isApproved(order.getBallot(), order.getApproval())) {
             throw new Refusal("it needs the signature of its authority", false);
         } else if (next.step <= done) {
-            // This host has already done this step of the key rotation. The sender repeats its request because this
-            // host's reply was lost.
+            // This host has already done this step of the key rotation. The host that runs the rotation has repeated
+            // its request, presumably because this host's reply was lost.
             if (order.getStep() != Step.PROMISE) {
                 var unused = newKey(order);
             }

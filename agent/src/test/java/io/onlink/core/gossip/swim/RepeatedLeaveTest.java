@@ -8,8 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * In this test, one member misses the gossip message that another node has left the mesh, and every repetition for 15
- * seconds. It stays a live member meanwhile, and must still learn of the leave afterwards.
+ * In this test, one member misses the gossip message that another node has left the mesh, and all repetitions of that
+ * message for 15 seconds. The member stays in the mesh meanwhile, and must still learn afterwards that the node has
+ * left.
  */
 class RepeatedLeaveTest {
     private final Mesh mesh = new Mesh(7).connected(5);

@@ -59,7 +59,10 @@ class HandshakeRetryTest {
         }
     }
 
-    /** The test measures the handshake's retry time until it is below 900 ms, as a busy machine may delay one run. */
+    /**
+     * A slow handshake with one peer must not delay the retries of a handshake with another. The test repeats its
+     * measurement until two retries take less than 900 ms, because a busy machine may delay one run.
+     */
     @Test
     void slowHandshakeDoesNotDelayAnother() throws Exception {
         Awaitility.await().pollInSameThread().until(this::measure, millis -> millis < 900);

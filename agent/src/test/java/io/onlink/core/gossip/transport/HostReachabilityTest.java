@@ -106,7 +106,8 @@ class HostReachabilityTest {
         }
 
         /**
-         * Closes the listener. The kernel then answers each SYN with a reset, which shows a prober that the host is up.
+         * Closes the listener. The kernel then answers each SYN with a reset, which shows the sender that the host is
+         * up.
          */
         void shut() throws IOException {
             socket.close();
@@ -128,8 +129,8 @@ class HostReachabilityTest {
     }
 
     /**
-     * A paused agent accepts no connections, and its accept queue is limited. The TCP connections that test whether its
-     * host is up must not fill that queue, or the host would stop answering.
+     * A paused agent accepts no connections, and its accept queue is limited. The TCP connections with which peers test
+     * whether the agent's host is up must not fill that queue, or the host would stop answering.
      */
     @Test
     void pausedAgentsHostAlwaysAnswers() throws IOException {
@@ -178,8 +179,9 @@ class HostReachabilityTest {
     }
 
     /**
-     * A missing local route and a router's ICMP error make connect() fail in the same way. The first must count as
-     * "probe not sent", and the second as "host does not answer". A router limits its ICMP errors per second.
+     * A missing local route and a router's ICMP error make connect() fail in the same way. The missing route must count
+     * as "probe not sent", and the ICMP error as "host does not answer". A router sends only a limited number of ICMP
+     * errors per second.
      */
     @Test
     @Tag("netns")
@@ -187,7 +189,8 @@ class HostReachabilityTest {
         InetSocketAddress dead = Sockets.address(Ipv4.parse("203.0.113.7"), 9);
         Namespace.inside(() -> {
             assertThat(ask("10.42.1.0", dead)).isEqualTo(Answer.NOT_SENT);
-            // This namespace also plays the router: a packet leaves through tunl1 and arrives on its veth peer "far".
+            // The test's network namespace is both sender and router: a packet leaves through the veth link tunl1 and
+            // arrives on the other end, "far", where a routing rule rejects it as unreachable.
             Namespace.run("sysctl -qw net.ipv4.ip_forward=1");
             Namespace.run("ip link set far address 02:00:00:00:00:01");
             Namespace.run("ip rule add iif far unreachable");

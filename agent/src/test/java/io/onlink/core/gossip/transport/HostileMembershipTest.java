@@ -131,8 +131,8 @@ class HostileMembershipTest extends LoopbackMesh {
     }
 
     /**
-     * Under systemd, changing the mesh's key restarts the agent. The new process must report a seed (bootstrap peer)
-     * that still uses the old key, although it has never had a session with that seed.
+     * Under systemd, changing the mesh's shared key restarts the agent. The new process must report a seed (bootstrap
+     * peer) that still uses the old key, even though the process has never completed a handshake with that seed.
      */
     @Test
     void seedWithOldKeyIsReportedAfterRestart() throws MembershipException {

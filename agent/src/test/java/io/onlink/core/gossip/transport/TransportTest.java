@@ -82,7 +82,8 @@ class TransportTest {
         Transport one = transport(1, frame -> {});
         Transport two = transport(2, receivedBy2::add);
         List<String> errors = new CopyOnWriteArrayList<>();
-        // A first message completes the handshake before datagrams are counted, as its retries vary with CPU load.
+        // The first message completes the handshake before the test counts datagrams, because the number of handshake
+        // retries varies with CPU load.
         one.send(at(2), frame(1), error -> errors.add(error.getMessage()));
         eventually().until(() -> receivedBy2.size() == 1);
         receivedBy2.clear();
@@ -347,8 +348,8 @@ class TransportTest {
     }
 
     /**
-     * Sends corrupted copies of {@code pattern} to {@code target} until it has received {@link #FLOOD} datagrams, and
-     * checks that none is answered.
+     * Sends corrupted copies of {@code pattern} to {@code target} until {@code target} has received {@link #FLOOD}
+     * datagrams, and checks that no copy is answered.
      */
     private void flood(Transport target, Random random, byte[] pattern) throws IOException {
         InetSocketAddress there = Sockets.address(at(2));
@@ -393,7 +394,8 @@ class TransportTest {
         byte[] noise = new byte[1400];
         random.nextBytes(noise);
         long sessions = two.stats.sessions.sum();
-        // Sent datagrams are counted only after the handshake, because its number of packets varies with CPU load.
+        // The test counts sent datagrams only after the handshake, because the number of handshake packets varies with
+        // CPU load.
         long sent = two.stats.datagramsSent.sum();
         long before = allocated(two);
         flood(two, random, noise);
@@ -415,7 +417,8 @@ class TransportTest {
     private void sendDuringFlood(Transport one, Transport two, byte[] noise) throws Exception {
         eventually().until(() -> {
             one.send(at(2), frame(100), error -> {});
-            // Once a new message arrives, the receiver's socket holds no datagrams of the earlier floods.
+            // Once a new message has arrived, the receiver's socket holds no datagrams that were sent before this
+            // method was called.
             return receivedBy2.size() > 1;
         });
         receivedBy2.clear();

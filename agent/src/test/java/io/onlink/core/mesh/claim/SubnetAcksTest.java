@@ -54,8 +54,9 @@ class SubnetAcksTest {
     }
 
     /**
-     * Hosts x and b want the same subnet, and x has asked first and got an acknowledgement. Host x may already use the
-     * subnet, and would then not yield to b, although the name b sorts first.
+     * Hosts x and b want the same subnet, and this member has already acknowledged x's earlier request for it. This
+     * member must object to b's request, because x may already use the subnet. Host x would then not yield to b,
+     * although b would otherwise win because its name sorts first.
      */
     @Test
     void laterRivalGetsAnObjection() {

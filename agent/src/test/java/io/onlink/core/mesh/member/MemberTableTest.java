@@ -152,8 +152,9 @@ class MemberTableTest {
         Reservations.Held held = new Reservations.Held(B.name(), B.subnets().get(0));
         gossip(20, C, D, e);
         assertThat(held()).containsExactly(held);
-        // Host e wants a part of the silent host B's subnet, and C already objects. One objection is enough, so this
-        // host adds none, but keeps an objection that it has already made.
+        // Host e wants a part of the subnet of host B, which is silent in gossip, and host C already objects to that
+        // choice. One objection is enough, so the host under test adds none, but keeps an objection that it has already
+        // made.
         gossip(30, C.reserving(new Reservations(Optional.empty(), List.of(held))), D, e);
         assertThat(held()).isEmpty();
         assertThat(held(held)).containsExactly(held);

@@ -99,9 +99,9 @@ class NodeKeyCheckTest {
     }
 
     /**
-     * An earlier release stores a peer's advertisement without the capability flags that this earlier release does not
-     * know. After an upgrade, the full advertisement must be accepted without asking the peer to confirm it, because a
-     * peer that is reachable only through a relay could not confirm it.
+     * An earlier release of the agent stores a peer's advertisement without the capability flags that this earlier
+     * release does not know. After an upgrade, the agent must accept the full advertisement without asking the peer
+     * whether the peer really sent it. A peer that is reachable only through a relay could not answer that question.
      */
     @Test
     void peerStoredByAnEarlierReleaseNeedsNoConfirmation() {

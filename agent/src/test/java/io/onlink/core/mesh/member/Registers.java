@@ -26,8 +26,8 @@ public final class Registers {
     }
 
     /**
-     * Records {@code peers} as the only hosts that this host routes to, and those in {@code silent} as not heard in
-     * gossip. All other peers in the register are recorded as lost because they did not answer.
+     * Records {@code peers} as the only hosts that this host routes to. The peers named in {@code silent} are recorded
+     * as not heard in gossip. All other peers in {@code register} are recorded as lost because they did not answer.
      */
     public static void pass(HostRegister register, Collection<Advertisement> peers, Set<NodeName> silent) {
         List<NodeName> names = peers.stream().map(Advertisement::name).toList();
@@ -42,7 +42,8 @@ public final class Registers {
     }
 
     /**
-     * Records that the routes to the peer were removed for this cause, and asks the register to reserve its subnets.
+     * Records that the routes to {@code peer} were removed for {@code cause}, and asks {@code register} to reserve the
+     * peer's subnets for the peer's return.
      */
     public static void lose(HostRegister register, Advertisement peer, Departure.Cause cause) {
         register.lost(peer.name(), cause);

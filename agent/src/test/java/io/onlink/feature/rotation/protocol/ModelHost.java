@@ -77,7 +77,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         this.keys = NodeKeyPair.generate(mesh.random);
     }
 
-    /** Starts the agent with a new boot id. */
+    /** Starts the host's agent with a new boot id, which is a random number that identifies one agent process. */
     void start() {
         long boot = mesh.random.nextLong() | 1;
         running = true;

@@ -119,7 +119,10 @@ class RotationSimulationTest {
         }
     }
 
-    /** Returns whether a command has removed the host, or has printed its name as "left behind" on the old key. */
+    /**
+     * Returns whether a command has removed {@code host}, or has reported it as "left behind", which means that a key
+     * rotation went on without it.
+     */
     private boolean isNamed(ModelHost host) {
         return removed.contains(host)
                 || mesh.hosts.stream()

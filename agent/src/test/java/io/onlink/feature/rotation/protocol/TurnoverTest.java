@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** These tests cover ephemeral hosts and {@code onlink forget}. */
+/**
+ * These tests cover ephemeral (short-lived) hosts and {@code onlink forget}, which tells the mesh not to expect dead
+ * hosts back.
+ */
 class TurnoverTest {
     private ModelMesh mesh = new ModelMesh(1, 4, Optional.empty());
 
@@ -130,8 +133,8 @@ class TurnoverTest {
     @ValueSource(strings = {"forget", "remove"})
     void orderReachesAMemberAfterAShortOutage(String command) {
         stop('d');
-        // Host c misses the requests to forget or remove host d, but stays alive in gossip. No member therefore sees c
-        // come back when the outage ends.
+        // During a 20 s outage, host c misses the requests to forget or remove host d, but stays alive in gossip. No
+        // member therefore sees c come back when the outage ends.
         mesh.drops = frame -> frame.to().equals(host('c'));
         mesh.after(Duration.ofSeconds(20), () -> mesh.drops = frame -> false);
 
