@@ -309,7 +309,10 @@ public final class MeshApi implements Subsystem {
                 .orElse(now(BUSY));
     }
 
-    /** Returns the error for a member whose agent cannot be asked. {@code name} is the name that the user typed. */
+    /**
+     * Returns the error for a member whose agent cannot be queried for its status, because the member is dead, does not
+     * answer gossip, has no subnet yet or runs too old a version. {@code name} is the name that the user typed.
+     */
     static Response whyNotAsked(String name, MemberStatus member) {
         return switch (member.kind()) {
             case DEAD ->

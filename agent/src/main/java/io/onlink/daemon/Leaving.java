@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Leaving {
     /**
-     * The response lists at most this many failed deletions, because a kernel that refuses one may refuse thousands.
+     * The response to {@code onlink leave} lists at most this many failures to delete a route, link or other kernel
+     * object, because a kernel that refuses one deletion may refuse thousands.
      */
     private static final int MAX_FAILURES_NAMED = 3;
 

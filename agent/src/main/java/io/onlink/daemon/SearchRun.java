@@ -39,12 +39,12 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
     Optional<Startup> chooseSubnet(boolean renumber)
             throws ExitException, KernelException, MembershipException, InterruptedException {
         AutoSubnet auto = loaded.autoSubnet().orElse(null);
-        // A host that joins by invitation must not just keep the subnet that its tunnel still has from an earlier run,
-        // because the mesh may have given that subnet to another host in the meantime.
+        // If "onlink join" has started this run and no earlier claim to a subnet is stored (seniority 0), this host
+        // asks the mesh for a subnet even if its tunnel still has one, because another host may own that one by now.
         boolean newcomer = loaded.memory().isInvited()
                 && loaded.state().seniority(loaded.state().subnets()) == 0;
-        // If the agent gave up its subnet and was stopped before it had chosen a new one, the tunnel still has the old
-        // subnet, which must not be reused unchecked.
+        // This host releases its subnet for other hosts when it leaves the mesh or renumbers. The tunnel may still have
+        // that subnet, but this host must not use it again unless the other hosts agree.
         boolean gaveUp = renumber || loaded.state().hasSurrendered();
         if (auto == null || (!gaveUp && !newcomer && auto.inUse().isPresent())) {
             return Optional.of(loaded);

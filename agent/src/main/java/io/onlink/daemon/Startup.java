@@ -129,8 +129,9 @@ public record Startup(
         HostRegister register = new HostRegister(
                 ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(shared.history()));
 
-        // The subnets are determined only after this host's grant (its signed permission to use prefixes) has been
-        // read, because the grant limits them. All later steps depend on the subnets or on the underlay address.
+        // The next statements determine this host's subnets. They run after its grant (signed permission to use
+        // prefixes) has been read, because the grant limits the choice. All later steps depend on these subnets or on
+        // the underlay address.
 
         NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
         AutoSubnet auto = null;

@@ -75,7 +75,7 @@ public final class HistoryRecorder {
         stored.forEach(peer -> previous.put(peer.name(), peer));
     }
 
-    /** Returns the counters of the peers that this recorder has seen join, leave or fail. */
+    /** Returns the total numbers of peer joins, leaves, failures and flaps that this recorder has seen. */
     public MemberEvents events() {
         return events;
     }

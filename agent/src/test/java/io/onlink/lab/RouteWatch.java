@@ -41,8 +41,8 @@ final class RouteWatch implements AutoCloseable {
     }
 
     /**
-     * Adds and deletes a marker route on each host until the host's monitor prints the route. The monitor has then
-     * printed all earlier changes too.
+     * Adds and deletes a marker route on each host until the {@code ip monitor route} process of that host prints the
+     * route. The process has then printed all earlier route changes too.
      */
     private void mark() {
         marks++;

@@ -163,7 +163,8 @@ class LiveMeshIT {
         net.awaitRoutes(2, net.routesTo(1, 3, 4, 5));
         assertFiredSoFar("OnlinkRouteConflict h2", "OnlinkRouteDrift h1");
 
-        // IP protocol 4 (IPIP) is dropped between two hosts in both directions, while gossip still passes.
+        // Wait until all 5 hosts report their 4 peers as "ok". Then drop IP protocol 4 (IPIP) between hosts 3 and 4 in
+        // both directions, while gossip still passes.
         awaitNumber("sum(onlink_peer_verdict{verdict=\"ok\"})", 20);
         dropTunnelled(3, 4);
         dropTunnelled(4, 3);
@@ -293,8 +294,8 @@ class LiveMeshIT {
     }
 
     /**
-     * Creates traffic for the dashboards: pings through the tunnels, and IPIP packets for the per-peer counters of the
-     * agents' packet filter.
+     * Sends pings through the tunnels, and IPIP packets for the per-peer counters of the agents' packet filter. The
+     * test later checks that the panels of Onlink's Grafana dashboards have data, which requires this traffic.
      */
     private void traffic() throws IOException {
         for (int host = 1; host <= 4; host++) {

@@ -187,8 +187,9 @@ class ReleasedAgentIT {
     }
 
     /**
-     * Requests {@code page}, such as "socket GET /readyz", from the agent. Returns curl's exit status, the response
-     * body and, on a line of its own, the HTTP status.
+     * Sends an HTTP request to the agent. {@code page} has the form "LISTENER METHOD PATH", where LISTENER is "tcp"
+     * (port 5115), or "socket" or "users" (the Unix sockets onlink.sock and users.sock). Returns curl's exit status,
+     * the response body and, on a line of its own, the HTTP status.
      */
     private static String fetch(Netns net, String page) throws Exception {
         String[] words = page.split(" ", -1);

@@ -24,9 +24,11 @@ import java.util.TreeMap;
  * 300 ms. A "claim" is what a host advertises: its name, address and subnets. A "view" is an agent's list of members.
  * The "guard" is the packet filter for tunnel traffic. A "carrier" is a tunnel type (IPIP, UDP, WireGuard), and a
  * "standby route" serves only to probe a tunnel type that is not in use. A "placeholder" is the dummy address that
- * identifies a host behind shared NAT. A "lasting" host is not ephemeral. The setting {@code hold} is the time for
- * which routes to a lost peer are kept. A "false message" is gossip forged by a malicious member. "At the end" means at
- * the end of the simulation.
+ * identifies a host behind shared NAT. A host is "lasting" unless the setting {@code ephemeral} tells its peers to
+ * forget it when it dies. The setting {@code hold} is the time for which routes to a lost peer are kept. A "false
+ * message" is gossip forged by a malicious member. "At the end" means at the end of the simulation. A view is
+ * "complete" once the agent believes that it knows all members. An agent is "ready" when it reports that it can carry
+ * traffic: its tunnel is up, its view is complete and its routes are installed.
  *
  * <p>I2, I8 and I13 check the rules in the comment of {@link io.onlink.core.mesh.member.PeerState}. I2 checks that
  * routes to a peer are removed in time, and I8 checks that they are not removed too early.
@@ -53,10 +55,10 @@ import java.util.TreeMap;
  *       it is gone.
  *   <li>I7: killing an agent changes nothing in the kernel, and neither does an agent that has ended.
  *   <li>I8: no agent removes a route to a host that has power, has not left, and has been reachable ever since gossip
- *       stopped listing it as alive, while at most 5 % of packets are lost and one uplink delays them by at most 3 s.
- *       The route stays while the peer's tunnel answers, if the agent has heard of the peer or has it in its state
- *       directory. In all other cases it stays for at least {@code hold} less 5 s. A route that exists only because of
- *       a false claim does not count.
+ *       stopped listing it as alive, while at most 5 % of packets are lost and the outgoing packets of at most one host
+ *       are queued, for at most 3 s. The route stays while the peer's tunnel answers, if the agent has heard of the
+ *       peer or has it in its state directory. In all other cases it stays for at least {@code hold} less 5 s. A route
+ *       that exists only because of a false claim does not count.
  *   <li>I9: no agent's loop spins, and false messages never make an agent list more than {@value #MAX_MEMBERS} members.
  *   <li>I10: no agent changes its kernel, including IPsec states and policies, later than {@code hold} plus 45 s after
  *       the last fault. The exception is closing a UDP port, which happens six minutes after the port's last use. For a
@@ -83,9 +85,9 @@ import java.util.TreeMap;
  *       packets pass between all hosts that reach each other or have a common neighbour that relays, and only hosts
  *       that do not reach each other use a relay. If all hosts reach only one hub host and there are no other faults,
  *       no host is declared dead. Runs with missing direct paths also check I3 to I7, I9 and I15.
- *   <li>I18: I17 also holds if hosts share a NAT router. Nothing is sent to a placeholder, and each placeholder that is
- *       a gateway has a route of type {@code unreachable}. Without faults, no route is removed, and no agent mistakes
- *       its own change for that of another program.
+ *   <li>I18: I17 also holds if hosts share a NAT router. Nothing is sent to a placeholder, and a host that uses a
+ *       placeholder as the next hop of a route also has a route of type {@code unreachable} to that placeholder.
+ *       Without faults, no route is removed, and no agent mistakes its own change for that of another program.
  *   <li>I19: if a host has removed its routes to a peer during an outage, it has them again 30 s after the outage ends,
  *       even while the peer's agent is stopped or paused. The outage must be shorter than nine minutes, and the host's
  *       own agent must not restart.
@@ -490,8 +492,8 @@ final class Invariants {
     }
 
     /**
-     * Returns whether {@code routes}, the routes of {@code host}, send {@code subnet} to a host that also has this
-     * subnet, and that is listed as alive by gossip, or was listed so recently that routes to it may still be kept.
+     * Two hosts may have the same {@code subnet}. Returns whether {@code routes}, the routes of {@code host}, send it
+     * to one of them that gossip lists as alive, or listed so recently that routes to that host may still be kept.
      */
     private boolean isHeldForFormerOwner(SimHost host, Prefix subnet, Map<Prefix, Ipv4> routes) {
         return world.hosts().stream()
@@ -579,10 +581,10 @@ final class Invariants {
     }
 
     /**
-     * Returns whether {@code dst} is a subnet of {@code peer}, or whether {@code host} has {@code dst} from a forged
-     * advertisement whose subnets also cover the tunnel address of {@code peer}. The kernel of {@code peer} then
-     * answers the liveness probes to the forged host too, and {@code peer} cannot dispute the advertisement while its
-     * agent is not running.
+     * Returns whether {@code dst} is a subnet of {@code peer}, or whether {@code host} believes, because of forged
+     * gossip, that one other member owns both {@code dst} and the tunnel address of {@code peer}. The route to
+     * {@code dst} may then stay: the kernel of {@code peer} answers the liveness probes meant for that member, and
+     * {@code peer} cannot correct the gossip while its agent is not running.
      */
     private static boolean isClaimedFor(SimHost host, SimHost peer, Prefix dst) {
         NodeName owner = host.kernel.gateways().keySet().stream()

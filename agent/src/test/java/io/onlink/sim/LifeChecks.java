@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 final class LifeChecks {
     private final World world;
 
-    /** This map has the name and last underlay address of each dead host that is not ephemeral and may still return. */
+    /**
+     * This map has the name and last underlay address of each dead host that the mesh should expect to return. Hosts
+     * configured as short-lived (setting {@code ephemeral}) are never expected to return.
+     */
     private final Map<NodeName, Ipv4> dead = new TreeMap<>();
 
     private final Set<NodeName> names = new TreeSet<>();
@@ -60,8 +63,9 @@ final class LifeChecks {
     }
 
     /**
-     * Records that {@code onlink forget} has made the mesh stop expecting any dead host to return. The command asks
-     * every member which hosts it still expects, so it also corrects a running member whose list was out of date.
+     * Records that {@code onlink forget} has made the mesh stop expecting any dead host to return. The command collects
+     * the dead hosts from the lists of all running members, so even a member that missed earlier events forgets all its
+     * dead hosts.
      */
     void allAreForgotten() {
         changed.addAll(names);

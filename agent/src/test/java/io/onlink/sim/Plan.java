@@ -36,8 +36,9 @@ record Plan(
     private static final int MAX_HOSTS_WITH_ENCRYPTION = 8;
 
     /**
-     * Returns a plan for ten minutes with at most {@code maxHosts} hosts. Most meshes are small: with a limit of 50,
-     * half of the meshes have up to 4 hosts, a fifth have more than 16, and one in 20 has more than 37.
+     * Returns the parameters for a ten-minute simulation of a mesh with 2 to {@code maxHosts} hosts. Small host counts
+     * are likelier: with a limit of 50, half of all seeds give up to 4 hosts, a fifth give more than 16, and one in 20
+     * gives more than 37.
      */
     static Plan of(long seed, int maxHosts) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -51,7 +52,10 @@ record Plan(
         return x * x;
     }
 
-    /** Returns a short plan for unit tests, with few hosts and many faults in the first 90 seconds. */
+    /**
+     * Returns the parameters for a short simulation in a unit test, with 2 to 6 hosts and many faults in the first 90
+     * simulated seconds.
+     */
     static Plan brief(long seed) {
         SplittableRandom random = new SplittableRandom(~seed);
         int hosts = Math.min(random.nextInt(2, 7), random.nextInt(2, 7));
@@ -137,9 +141,9 @@ record Plan(
     }
 
     /**
-     * Returns whether the hosts may use other transports than IPIP, such as UDP or WireGuard. They may in all plans in
-     * which some pairs of hosts have no direct path. In other plans they may for up to four of every ten random seeds,
-     * unless the mesh is large or the plan runs {@link Lives}.
+     * Returns whether the hosts may use other transports than IPIP, such as UDP or WireGuard. They always may if some
+     * pairs of hosts have no direct path, and never in a simulation of host life cycles ({@link Lives}). Otherwise the
+     * last digit of {@code seed} must be 3 or 6 (with up to 16 hosts), or 5 or 8 (with up to 8 hosts).
      */
     boolean hasCarriers() {
         if (playsLives()) {

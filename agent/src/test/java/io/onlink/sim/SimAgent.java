@@ -338,7 +338,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return alive.size();
     }
 
-    /** Returns whether the agent has believed that it knows all members of the mesh at any time since its start. */
+    /** Returns whether, at least once since its start, the agent has considered its list of mesh members complete. */
     boolean isComplete() {
         return completeAt != Long.MAX_VALUE;
     }
@@ -595,8 +595,8 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     }
 
     /**
-     * Returns the time since all attempts of a liveness probe to the address were last lost. If the path is not cut,
-     * the cause was random packet loss.
+     * Returns the nanoseconds since the last liveness probe to {@code address} that lost all its attempts, whether to a
+     * network outage or to random packet loss. Returns a huge value if there was no such probe.
      */
     long sinceProbeLost(Ipv4 address) {
         return world.time().now() - probeLostAt.getOrDefault(address, Long.MIN_VALUE / 2);

@@ -43,7 +43,10 @@ final class SimHost {
     /** With {@code subnet: auto}, this list is empty until the host has chosen a subnet. */
     List<Prefix> subnets;
 
-    /** This timer counts the host as healthy while its agent is running and is not paused. */
+    /**
+     * This timer measures how long the agent has been running without a pause, or how long it has been stopped or
+     * paused.
+     */
     final HealthTimer agentHealth = new HealthTimer(false);
 
     /**
@@ -52,7 +55,10 @@ final class SimHost {
      */
     final HealthTimer processHealth = new HealthTimer(false);
 
-    /** This timer counts the kernel as healthy while no program but the agent changes it. */
+    /**
+     * This timer measures how long the kernel has been free of simulated faults, such as changes by another program.
+     * The checks use it to allow the agent time for repairs.
+     */
     final HealthTimer kernelHealth = new HealthTimer(true);
 
     ModelKernel kernel;

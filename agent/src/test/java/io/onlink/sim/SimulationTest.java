@@ -11,7 +11,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulationTest {
     private static final int SHORT_RUNS = 90;
 
-    /** The last digit of a random seed selects the tunnel types and encryption, so 20 seeds cover each choice twice. */
+    /**
+     * This many short simulations, with seeds 0 to 19, run in the fast test; the rest run in the slow test. The last
+     * digit of a seed selects the tunnel types and encryption, so these runs cover each digit twice.
+     */
     private static final int FIRST_RUNS = 20;
 
     private static void assertInvariantsHold(Plan plan, int hosts) {

@@ -229,8 +229,8 @@ public final class HostCommands {
             for (Path file : HostNames.files(agent.runDir())) {
                 HostFiles.delete(file);
             }
-            // The following host-wide files belong to the agent of the systemd service. They must stay when this
-            // command cleans up after a second agent, which has its control socket in another directory.
+            // The following host-wide files belong to the agent of the systemd service. They must stay when 'onlink
+            // cleanup' runs for a second agent, which has its control socket in another directory.
             if (agent.isDefault()) {
                 Containers.needResolver().forEach(reason -> System.err.println("onlink: warning: " + reason));
                 ResolverService.remove();

@@ -235,9 +235,9 @@ public final class DoctorChecks {
     }
 
     /**
-     * Returns whether the kernel has no link of this kind and cannot load the module for such links. The kernel loads a
-     * module on demand, unless the module is missing or on a blacklist. Each of these modules creates a link of its
-     * kind when it is loaded.
+     * Returns whether the kernel has no link of the given kind, such as ipip, and cannot load the module for that kind.
+     * The kernel loads a module on demand, unless the module is missing or on a blacklist. A loaded module is
+     * recognized by the default link that it creates, such as tunl0.
      */
     private boolean lacksModule(String kind) {
         return dump.links().stream().noneMatch(link -> link.kind().equals(kind))
@@ -355,9 +355,9 @@ public final class DoctorChecks {
     }
 
     /**
-     * Returns which of this host and {@code peer} are behind a NAT whose public address several hosts share. If this
-     * host is, even a peer in the same private network is treated as being outside the NAT, because WireGuard reaches
-     * such a peer from any source address.
+     * Returns whether this host, {@code peer} or both are behind a NAT whose public address several hosts share. If
+     * this host is, the checks assume that the NAT separates it even from a peer in the same private network. They then
+     * expect WireGuard to that peer, which works whether or not this host's source address is translated.
      */
     private SharedNat natTo(Advertisement peer) {
         if (peer.hasPlaceholder()) {
@@ -417,7 +417,8 @@ public final class DoctorChecks {
                 .filter(one -> !one.command().isEmpty() && !one.isNote())
                 .toList();
         for (Problem problem : safe) {
-            // A container image may lack the programs sysctl and modprobe.
+            // Forwarding and the ipip module are repaired without the shell command that the problem suggests, because
+            // a container image may lack sysctl and modprobe on its PATH.
             switch (problem.code()) {
                 case MODULE -> modprobe("-q", "ipip");
                 case FORWARDING ->

@@ -80,9 +80,9 @@ final class NewHost {
     }
 
     /**
-     * Uses the setting {@code public-ip}, if it is an explicit address, as the default of {@code private-network}. That
-     * setting is a name by which hosts recognize that they are in the same private network. The first host that is set
-     * up in such a network chooses the name.
+     * Uses the setting {@code public-ip}, if it is an explicit address, as the default of {@code private-network}.
+     * Hosts with the same value of {@code private-network} treat each other as being in the same private network. The
+     * value is only a name; by default, it is the public address of the first host that is set up in that network.
      */
     void nameNetwork() {
         settings.values(Setting.PUBLIC_IP).stream()
@@ -134,8 +134,8 @@ final class NewHost {
     }
 
     /**
-     * Offers to open the additional firewall ports that {@code config} needs, after {@link #check} has opened the ports
-     * for earlier settings. A user who has declined the offer in {@link #check} is not asked again.
+     * Offers to open the additional firewall ports that {@code config} needs, because NAT detection has changed the
+     * settings since {@link #check} ran. A user who has declined the offer in {@link #check} is not asked again.
      */
     void offerFirewallAgain(Config config) throws ExitException {
         offerFirewall(config, openedFirewall);

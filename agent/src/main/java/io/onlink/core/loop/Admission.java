@@ -55,8 +55,8 @@ final class Admission {
     }
 
     /**
-     * Returns whether {@link #judge} must check the members' advertisements again, because gossip has reported
-     * something or the time of a scheduled recheck has come.
+     * Returns whether {@link #judge} must check the members' advertisements again: a scheduled recheck is due, or
+     * {@code batch} has a new member list from gossip or an agent's confirmation that an advertisement is its own.
      */
     boolean isDue(EventQueue.Batch batch, long now) {
         return batch.gossip() != null || !batch.confirmed().isEmpty() || untilDue(now) <= 0;
@@ -72,7 +72,8 @@ final class Admission {
 
     /**
      * Validates the advertisements in gossip's latest list of members, and puts the valid ones into the member table.
-     * Returns whether gossip has reported something or the result of the validation has changed.
+     * Returns whether the result of the validation has changed, or {@code batch} has a new member list or an agent's
+     * confirmation that an advertisement is its own.
      */
     boolean judge(EventQueue.Batch batch, long now) {
         unchecked = batch.gossip() != null ? batch.gossip() : unchecked;

@@ -109,7 +109,7 @@ final class Passes {
 
     /**
      * Gives the report of a reconciliation to its observers. Then starts the work that had to wait for the new routes,
-     * such as liveness probes to lost hosts.
+     * such as liveness probes to unreachable peers whose subnets this host no longer routes to.
      */
     void publish(PassReport report, long now) {
         drift.passed(report);

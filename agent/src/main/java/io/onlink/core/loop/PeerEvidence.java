@@ -38,9 +38,9 @@ final class PeerEvidence implements MemberTable.Evidence {
     public Optional<Absence> absence(NodeName name) {
         var ways = index.named(name).orElse(null);
         Peer peer = view.named(name).orElse(null);
-        // This host discards the traffic to a peer on its LAN (isDeadEnd) until it has verified that the peer really
-        // has the private address that it advertises. If such a peer is lost, this host does not probe for its return:
-        // the probe needs a route, and an installed route would be taken to mean that the address was verified.
+        // If a peer claims to be on this host's LAN, this host discards the traffic to it (isDeadEnd) until the peer's
+        // private address is verified. If such an unverified peer stops answering, this host does not probe for its
+        // return: the probe needs a route, and NeighbourProof treats an installed route as a completed verification.
         if (ways == null || peer == null || ways.uses(way -> way.carrier().isDeadEnd())) {
             return Optional.empty();
         }

@@ -61,8 +61,8 @@ final class PeerSelection {
     }
 
     /**
-     * Returns whether the cached selection of peers is based on these advertisements, and on the current set of LAN
-     * gateways that no longer answer.
+     * Returns whether the cached choice of the peers to route to is based on the advertisements {@code claims}, and on
+     * the current set of peers that forward to a LAN but no longer answer.
      */
     boolean hasDecided(List<Advertisement> claims) {
         return decided != null && decided.yielding.equals(members.yielding()) && decided.claims.equals(claims);
@@ -100,8 +100,8 @@ final class PeerSelection {
     }
 
     /**
-     * Adds advice for the user if the rejection is about this host's own subnet or node IP. Returns any other rejection
-     * unchanged.
+     * Adds advice for the user if {@code rejection} says that the mesh's hosts refuse to route to this host because of
+     * the subnet or node IP that this host advertises. Returns any other rejection unchanged.
      */
     private Rejection withAdvice(Rejection rejection) {
         String advice = switch (rejection.reason()) {
@@ -125,8 +125,9 @@ final class PeerSelection {
     }
 
     /**
-     * Returns whether {@code dst} is a LAN prefix that contains a member's node IP. Such a route can be left over if
-     * the member has joined while this agent was stopped.
+     * Returns whether {@code dst} lies in the ranges in which peers may advertise LANs, and contains a member's node
+     * IP. The agent's previous run may have left a route to {@code dst}, if that member joined while the agent was
+     * stopped.
      */
     private boolean coversAMember(Prefix dst) {
         return settings.rules().lans().stream().anyMatch(lan -> lan.contains(dst))

@@ -113,8 +113,8 @@ public final class Reconciler {
     }
 
     /**
-     * Returns when the next reconciliation is due, in monotonic nanoseconds, to delete unused tunnel links or ports, or
-     * to re-create WireGuard peers that do not answer.
+     * Returns when the next reconciliation is due, in monotonic nanoseconds, to delete unused tunnel links, to close
+     * the UDP ports that no tunnel uses any more, or to re-create WireGuard peers that do not answer.
      */
     public OptionalLong dueAt() {
         return LongStream.concat(devicePlan.dueAt().stream(), stuckPeers.deadlines())
@@ -155,7 +155,8 @@ public final class Reconciler {
      * @param admit selects the peers to route to, given this host's addresses and links
      * @param mayDelete says which of Onlink's routes may be deleted if no peer needs them
      * @param facts what is known about the paths to the peers, such as probe results and MTUs
-     * @param now a monotonic time in nanoseconds; empty to keep unused links
+     * @param now the current monotonic time in nanoseconds, used to delete a tunnel link only after no route has needed
+     *     it for a while; if empty, no such link is deleted
      * @throws KernelException if the kernel could not be read or changed at all; the next call can continue
      */
     public ReconcileResult reconcile(
@@ -392,9 +393,9 @@ public final class Reconciler {
         }
 
         /**
-         * Returns the outcome of this reconciliation, which path probes, status and metrics use. Its plan and next hops
-         * omit absent hosts: unreachable hosts that have a route only so that this host can probe whether they are
-         * back.
+         * Returns the outcome of this reconciliation, which is used for status, for metrics and to probe the network
+         * paths to peers. Its next hops and its {@link Plan} (the possible ways to reach each peer) omit unreachable
+         * hosts that have a route only so that this host can probe whether they are back.
          */
         ReconcileResult result(Table desired) {
             int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);

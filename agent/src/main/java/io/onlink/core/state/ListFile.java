@@ -73,8 +73,8 @@ public final class ListFile<T> {
     }
 
     /**
-     * Reads the file {@code former}: the hosts that the mesh does not wait for, because they are ephemeral (configured
-     * as short-lived), have left, or were dropped from the mesh.
+     * Reads the file {@code former}: the hosts that the mesh does not expect to return, because they are configured as
+     * short-lived (ephemeral), have left, or were dropped from the mesh.
      */
     public static ListFile<FormerHost> former(StateDirectory state) {
         return new ListFile<>(state, StateFile.FORMER, FormerHost::parse);

@@ -98,8 +98,8 @@ public final class ManagerFiles {
     }
 
     private static boolean names(List<String> lines, String link) {
-        // A file does not count if it marks the link as unmanaged, or if NetworkManager has generated it merely to
-        // describe a link that another program has created.
+        // A file is not reported as a network manager's configuration of the link if it marks the link as unmanaged, or
+        // if NetworkManager has generated it merely to describe a link that another program has created.
         if (unmanages(lines) || lines.contains(".nmmeta.nm-generated=true")) {
             return false;
         }

@@ -55,8 +55,8 @@ public final class Roster implements Subsystem {
      * Creates a roster that lists only this host until the first route reconciliation.
      *
      * @param hasAuthority whether the mesh has an authority, a key that signs each host's permission to join
-     * @param namesGone whether reports list by name the hosts that vanished without leaving the mesh; false in
-     *     Kubernetes, whose Node objects say which hosts exist
+     * @param namesGone whether {@link #gone} and {@code onlink status} name the hosts that vanished without leaving
+     *     the mesh; false in Kubernetes, whose Node objects say which hosts exist
      */
     public Roster(Advertisement self, HostRegister register, boolean hasAuthority, boolean namesGone) {
         this.self = MemberStatus.of(self, MemberStatus.Kind.SELF);
@@ -160,8 +160,9 @@ public final class Roster implements Subsystem {
                         && !now.status.silent().containsKey(node.name()))
                 .sorted(Comparator.comparing(Advertisement::isEphemeral))
                 .toList();
-        // Hosts without NAT go first, because the new host may be behind the same NAT as a member, and a NAT may not
-        // support hairpinning.
+        // A joining host queries the members in this list to learn whether it is behind NAT. Members without NAT are
+        // preferred, because the joining host may be behind the same NAT as a member, and that NAT may not support
+        // hairpinning.
         List<String> outside = all.stream()
                 .filter(node -> !node.publicIp().isPrivate())
                 .sorted(Comparator.comparing(Advertisement::isEphemeral)

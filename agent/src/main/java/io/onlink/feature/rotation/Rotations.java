@@ -134,8 +134,8 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     }
 
     /**
-     * Starts a command on this subsystem's thread, and returns the object to which the command writes its output while
-     * it runs. Any thread may call this method.
+     * Starts a user's command, such as {@code onlink key rotate} or {@code onlink remove}, on this object's worker
+     * thread. Returns the object to which the command writes its output while it runs. Any thread may call this method.
      */
     public Transcript run(BiConsumer<Coordinator, Transcript> command) {
         Transcript out = new Transcript();
@@ -183,8 +183,8 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     }
 
     /**
-     * Deletes the stored results of {@code onlink forget} when this host leaves the mesh, because it may join another
-     * mesh next.
+     * Deletes the stored names of the vanished hosts that {@code onlink forget} has told the members to stop waiting
+     * for. Called when this host leaves the mesh, because it may join another mesh next.
      */
     @Override
     public void leave(boolean clean) {

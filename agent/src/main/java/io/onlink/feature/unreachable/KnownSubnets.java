@@ -39,8 +39,9 @@ public final class KnownSubnets {
     private final int maxLost;
 
     /**
-     * This map has the peer that last owned each subnet. LANs behind peers are left out, so that such a LAN is not
-     * forgotten when its peer stops advertising it: the peer may only have lost its link to that LAN.
+     * This map has the peer that last owned each subnet. A subnet gets no route of type "unreachable" once its owner
+     * advertises only other subnets. LANs behind peers are left out so that this rule does not apply to them: a peer
+     * that stops advertising a LAN may only have lost its link to that LAN.
      */
     private final Map<Prefix, NodeName> owners = new HashMap<>();
 

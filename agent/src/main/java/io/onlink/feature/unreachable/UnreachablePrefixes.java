@@ -144,9 +144,10 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * If {@code onlink forget} removed one of {@code hosts}, forgets the former peers' subnets in the mesh's address
-     * range whose owner is unknown, because that command applies to all hosts that have disappeared. With
-     * {@code encrypt: require}, nothing is forgotten.
+     * If {@code onlink forget} removed one of {@code hosts}, stops keeping a route of type "unreachable" for each
+     * remembered subnet that has no recorded owner, is no longer routed to a peer, and lies in the mesh's address
+     * range. The owner does not matter, because that command applies to all hosts that have disappeared. With
+     * {@code encrypt: require}, this method does nothing.
      */
     @Override
     public void departed(Map<NodeName, Departure> hosts) {
@@ -207,8 +208,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             return Set.of();
         }
         // A prefix of the mesh's address range gets no "unreachable" route if it contains a name server or a seed
-        // (bootstrap peer) found by DNS. A peer's subnet still gets one, because a name server can be in that subnet,
-        // and a DNS answer must not remove the subnet's route.
+        // (bootstrap peer) found by DNS. These addresses are added only after the "unreachable" routes for peers'
+        // subnets are chosen, and so cannot remove those routes: a name server in a peer's subnet is reached through
+        // the mesh, and DNS answers are not trusted.
         resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
         nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
         return config.overlay().stream()
@@ -217,9 +219,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Returns this host's subnets that are neither in a connected network nor in a prefix of {@code overlay}. If the
-     * default route led to these subnets, the agent's packet filter would accept packets from the uplink with source
-     * addresses in them.
+     * Returns this host's subnets that are neither in a connected network nor in a prefix of {@code overlay}. The
+     * caller gives them routes of type "unreachable". Otherwise the default route would cover them, and packets from
+     * the uplink with source addresses in them would pass the reverse path check of the agent's packet filter.
      */
     private List<Prefix> withoutRoute(Dump dump, Set<Prefix> overlay) {
         Set<Prefix> covered = new HashSet<>(overlay);

@@ -42,8 +42,10 @@ public final class EarlyBridge {
             if (linux.index(bridge).isPresent()) {
                 return bridge + " exists";
             }
-            // If a network manager such as systemd-networkd created the bridge earlier, Onlink does not create it,
-            // because the manager might not configure a link that it has not created.
+            // If an earlier agent run did not create the bridge, a network manager such as systemd-networkd probably
+            // did, and might not configure a link that Onlink creates first. So the bridge is then not created here,
+            // unless it has the recommended name and Onlink's files tell the managers to leave it alone
+            // (usualIsHidden).
             boolean isOurs =
                     usualIsHidden && bridge.equals(Setting.BRIDGE.recommended().orElseThrow());
             if (!isOurs && OriginalState.hasFound(config.stateDir(), bridge)) {

@@ -92,8 +92,8 @@ public final class HostSetup {
     private Optional<Link> duplicate = Optional.empty();
 
     /**
-     * This flag is true if the agent must still create its tunnel with this host's underlay address as the local
-     * endpoint, which the kernel refuses while another ipip link has that endpoint.
+     * This flag is true if the agent has yet to create or recreate its tunnel with this host's underlay address as the
+     * local endpoint. A {@link #duplicate} link is then excluded (must not exist), or the kernel refuses the tunnel.
      */
     private boolean excluded;
 

@@ -76,8 +76,8 @@ class ConfirmationsTest {
             one.membership.confirm(second.self.ranked(9, 9), two);
             one.membership.confirm(Node.claim(2, 77, 9, port), two);
             one.membership.confirm(third.self, two);
-            // The host details in the variable "two" must be accepted in place of older ones with another public key
-            // and agent process id (boot id), as after a reinstallation.
+            // The advertisement in the variable "two" must be accepted in place of an older one with another public key
+            // and another boot id (Onlink's own id for one run of an agent), as after a reinstallation.
             await().pollInterval(Duration.ofSeconds(1)).until(() -> {
                 one.membership.confirm(two, Node.claim(2, 55, 9, port).identified(other));
                 return !one.confirmed.isEmpty();

@@ -183,8 +183,9 @@ class HostileMemberTest {
     }
 
     /**
-     * The parameter {@code how} names a lie that a hostile member tells. The parameter {@code safe} names the first
-     * (least secure) constant of {@link Mesh} with which that lie changes no route.
+     * The parameter {@code how} names a lie that a hostile member tells. {@link Mesh} lists the security configurations
+     * of the test mesh from weakest to strongest, and {@code safe} is the weakest one in which the lie changes no
+     * route.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """

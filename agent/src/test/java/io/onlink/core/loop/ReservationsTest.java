@@ -135,8 +135,8 @@ class ReservationsTest {
 
     /**
      * Agents up to version 0.5.0 cannot pick the subnet that has been reserved longest for a lost host, because they do
-     * not read the age of a reservation. If such an agent finds no free subnet, it asks its peers for each subnet again
-     * after a minute.
+     * not read the age of a reservation. If such an agent finds no free subnet, it withdraws its request for a subnet
+     * and searches again after a minute. Peers that saw the withdrawal then let it take a reserved subnet.
      */
     @Test
     void olderAgentGetsAReservedSubnetIfNoneIsFree() throws InterruptedException {

@@ -121,9 +121,9 @@ class AccessReconcilerTest {
     }
 
     /**
-     * After a restart with a LAN removed from the settings, the packet filter for tunnel traffic still admits packets
-     * to that LAN until the first reconciliation ends. The access rules must block these packets until then. No rule
-     * may be duplicated, even if the agent fails and restarts many times.
+     * After a restart with a LAN removed from the settings, the agent's filter for tunnel traffic still admits packets
+     * to that LAN until the first reconciliation ends. Until then the separate nftables table onlink-access, which
+     * enforces the access policy, must block these packets. Repeated restarts must not duplicate a rule in that table.
      */
     @Test
     void restartKeepsARemovedLanClosedAndRepeatsNoRule() throws Exception {
@@ -158,8 +158,9 @@ class AccessReconcilerTest {
     }
 
     /**
-     * DHCP or cloud-init may set the host's name late in the boot. Under any host name, Docker starts its containers in
-     * the subnet that the agent has stored on disk, so the access rules must cover that subnet.
+     * The agent stores its subnet on disk together with the host's name, but DHCP or cloud-init may set that name late
+     * in the boot. Docker starts its containers in the stored subnet even while the name differs, so the firewall rules
+     * that Onlink installs at boot must protect that subnet under any name.
      */
     @ParameterizedTest
     @ValueSource(strings = {"db-1", "localhost"})

@@ -38,7 +38,10 @@ public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) 
                 Instant.ofEpochSecond(Long.parseLong(words[3])));
     }
 
-    /** Returns whether monitoring still lists this dead host. Setting the clock back does not prolong the listing. */
+    /**
+     * Returns whether the mesh's member list still shows this dead host, which it does for {@link #LISTED} after the
+     * host was declared dead. An entry also ends if the clock is set back to {@link #LISTED} or more before that time.
+     */
     public boolean isListed(Instant now) {
         return Duration.between(since, now).abs().compareTo(LISTED) < 0;
     }

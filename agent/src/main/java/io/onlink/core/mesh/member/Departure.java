@@ -19,8 +19,9 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
         /** The host does not answer liveness probes, and this host does not consider itself isolated. */
         NO_ANSWER,
         /**
-         * For longer than configured, the host has answered probes only on the underlay, or could not be probed. If so
-         * configured, the time limit also applies to a host without a running agent that answers through the tunnel.
+         * The routes were removed because, for longer than the setting {@code hold}, the host's agent was not heard and
+         * the host answered probes only on the underlay or could not be probed. If so configured, this time limit also
+         * applies while the host's kernel answers probes through the tunnel.
          */
         EXPIRED,
         /** Another, live host now has the departed host's node IP. */

@@ -21,7 +21,10 @@ public final class Exclusions {
     /** At most this many removals of hosts are kept. Beyond that, the oldest removal is forgotten. */
     public static final int MAX_REMOVALS = 256;
 
-    /** A host's removal counts as recent for this long, so that the routes are updated at least once in that time. */
+    /**
+     * For this long after any host's removal from the mesh, a probe answer from an unreachable peer's kernel does not
+     * restore that peer's routes. The time is long enough for at least one route update to apply the removal.
+     */
     private static final Duration LATELY = Duration.ofSeconds(10);
 
     private final Consumer<List<Removal>> store;
@@ -48,12 +51,15 @@ public final class Exclusions {
                 .collect(Collectors.groupingBy(removal -> removal.node().name()));
     }
 
-    /** Returns all removals, beginning with the oldest. */
+    /** Returns the records of the hosts that were removed from the mesh, beginning with the oldest. */
     public synchronized List<Removal> removals() {
         return removals;
     }
 
-    /** Adds a removal that is not among {@link #removals}. The time is in nanoseconds of a monotonic clock. */
+    /**
+     * Records a host's removal from the mesh, which must not be among {@link #removals} yet. {@code now} is the current
+     * time in nanoseconds of a monotonic clock.
+     */
     public synchronized void add(Removal removal, long now) {
         List<Removal> all = new ArrayList<>(removals);
         all.add(removal);
@@ -98,7 +104,10 @@ public final class Exclusions {
         return news;
     }
 
-    /** Resets {@link #hasNews}. If a key rotation has ended since the last call, returns the hosts with the new key. */
+    /**
+     * Marks all host removals and mesh key rotations so far as handled, so that {@link #hasNews} returns false. If a
+     * key rotation has ended since the last call, returns the hosts with the new key.
+     */
     synchronized Optional<Set<NodeName>> takeNews() {
         Optional<Set<NodeName>> names = kept;
         kept = Optional.empty();

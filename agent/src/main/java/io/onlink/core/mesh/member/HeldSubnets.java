@@ -27,8 +27,8 @@ public final class HeldSubnets {
     private final Function<NodeName, List<Prefix>> lastSubnets;
 
     /**
-     * This map has, by host, the id of each agent process that has found no free subnet and whose software version does
-     * not support reserved subnets.
+     * This map has, by host, the id of each agent process that has found no free subnet for its own host, and whose
+     * version does not know that subnets are reserved for unreachable hosts.
      */
     private final Map<NodeName, Long> foundNothing = new HashMap<>();
 
@@ -44,9 +44,9 @@ public final class HeldSubnets {
     }
 
     /**
-     * Handles a peer's advertisement without subnets ({@code now}). If the peer's software version does not support
-     * reserved subnets, and the peer has stopped asking for a subnet since its advertisement {@code before}, then it is
-     * allowed to take a reserved subnet from now on.
+     * Handles a peer's advertisement without subnets ({@code now}). If the advertisement {@code before} named a subnet
+     * that the peer wanted and {@code now} names none, the peer has found no free subnet. If its version also does not
+     * know that subnets are reserved for unreachable hosts, this agent lets it take such a subnet from now on.
      */
     void claimsNothing(Advertisement before, Advertisement now) {
         if (!now.features().contains(Feature.KNOWS_RESERVATIONS)
@@ -85,8 +85,8 @@ public final class HeldSubnets {
                             .filter(node.reservations()::wants)
                             .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
             if (onlyReserved.addAll(inTheWay(node, expected))) {
-                // A host that is refused a subnet tries subnets with higher addresses next, so this agent also
-                // announces the reserved subnets above the refused one.
+                // A host that is refused a subnet tries higher addresses next. So this agent also announces as taken
+                // the higher subnets that are reserved for their previous owners, such as unreachable hosts.
                 expected.stream()
                         .filter(one -> one.subnet().compareTo(wanted) > 0)
                         .sorted(Comparator.comparing(Held::subnet))

@@ -26,7 +26,10 @@ final class HostRecord {
      */
     long boot;
 
-    /** This serial number is assigned each time the host is lost, so that lost hosts can be sorted by time of loss. */
+    /**
+     * This number sorts hosts by when the routes to them were removed. It is also renewed when the host's subnets are
+     * reserved for its return, or when the host is unreachable and ceases to be expected back.
+     */
     long lossNumber;
 
     /** The host had these subnets last. It gets them again when it chooses a subnet, unless they are taken by then. */
@@ -35,7 +38,10 @@ final class HostRecord {
     /** New hosts avoid these subnets: they are not routed now, but their owner is expected to use them again. */
     List<Prefix> reserved = List.of();
 
-    /** This field has what monitoring shows about the host's death. It is null if the host has not died lately. */
+    /**
+     * Monitoring lists this address and time for {@link DeadHost#LISTED} after the routes to the host were removed
+     * because it stopped answering. It is null if there is no such outage to report.
+     */
     @Nullable
     DeadHost death;
 

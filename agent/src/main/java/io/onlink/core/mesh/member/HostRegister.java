@@ -64,7 +64,7 @@ public final class HostRegister {
     /** Records are kept for at most this many former members of the mesh. Beyond that, the oldest is deleted. */
     public static final int MAX_FORMER = 1024;
 
-    /** At most this many subnets count as reserved. Beyond that, the oldest reservations are left out. */
+    /** {@link #reserved()} returns only the newest this many subnets that are kept free for their owners' return. */
     private static final int MAX_RESERVED = 2 * PeerView.MAX_MEMBERS;
 
     /** The register reports the changes that belong in {@code onlink history} to this listener. */
@@ -125,8 +125,10 @@ public final class HostRegister {
     }
 
     /**
-     * Notes that this host routes to the peer that advertises {@code claim}. After {@code onlink forget}, that peer is
-     * expected to return from later outages only once gossip has {@code heard} its agent.
+     * Notes that this host routes to the peer that advertises {@code claim}. Unless it is configured as short-lived,
+     * the peer then stays a mesh member even while unreachable. If an operator has revoked this for the peer with
+     * {@code onlink forget}, it applies again only when {@code heard} is true: gossip reports the peer's agent as
+     * running.
      */
     synchronized void routed(Advertisement claim, boolean heard) {
         if (self != null && claim.name().equals(self.name())) {
@@ -211,11 +213,12 @@ public final class HostRegister {
     }
 
     /**
-     * Applies other agents' reports of hosts that left the mesh while this agent was stopped. This method changes no
-     * route.
+     * Applies other agents' reports of hosts that left the mesh while this agent was stopped, so that monitoring does
+     * not list those hosts as dead. This method changes no route.
      *
      * @param boots the ids of the agent processes that are said to have left
-     * @param trusted whether to stop expecting those hosts back; if false, they only stop counting as dead
+     * @param trusted whether also to free those hosts' reserved subnets, and to end their membership once this host has
+     *     no routes to them
      */
     public synchronized void saidToHaveLeft(Set<Long> boots, boolean trusted) {
         for (HostRecord host : records.values()) {
@@ -231,7 +234,10 @@ public final class HostRegister {
         store();
     }
 
-    /** Stops waiting for the return of the named hosts, unless gossip hears them. Existing routes to them stay. */
+    /**
+     * Frees the named hosts' reserved subnets, and ends their membership once this host has no routes to them. Existing
+     * routes stay. A host whose agent gossip currently reports as running is skipped.
+     */
     public synchronized void forget(Collection<NodeName> names) {
         for (NodeName name : names) {
             HostRecord host = records.get(name);
@@ -318,8 +324,8 @@ public final class HostRegister {
     }
 
     /**
-     * Stops waiting for a lost host if another host now has its node IP, as after a replacement or renaming. The other
-     * host must not be configured as short-lived (ephemeral).
+     * Ends the membership, and frees the reserved subnets, of each host that is no longer routed to and whose node IP
+     * another host now has, as after a replacement or renaming. The other host must not be configured as short-lived.
      */
     private void giveWayToSuccessors() {
         Set<Ipv4> ofLasting = new HashSet<>();
@@ -429,7 +435,10 @@ public final class HostRegister {
         return host != null && host.saidToHaveLeft;
     }
 
-    /** Returns the lost hosts that are no longer routed to but are expected back, sorted by name. */
+    /**
+     * Returns, sorted by name, the hosts that this host no longer routes to, but that are still mesh members: for
+     * example, they have not announced a leave and no operator has removed them. The class comment has all conditions.
+     */
     public synchronized List<KnownNode> gone() {
         return all().filter(HostRecord::isGone)
                 .map(host -> host.node)

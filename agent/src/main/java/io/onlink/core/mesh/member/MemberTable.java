@@ -80,8 +80,9 @@ public final class MemberTable {
         }
 
         /**
-         * Returns whether an answer to a probe must not restore the routes to a lost peer, because that peer may have
-         * been removed from the mesh, or may have only a deleted mesh key.
+         * Returns whether the removed routes to a peer must stay removed even if it answers a probe. That is so if the
+         * peer might have been removed from the mesh, or might know only a mesh key (a secret that members share) that
+         * has been deleted on this host.
          */
         default boolean mustNotReturn(Advertisement claim) {
             return false;
@@ -258,7 +259,8 @@ public final class MemberTable {
 
     /**
      * Keeps probing a peer whose routes are being removed ({@link PeerState#ABSENT}). Returns false if too many peers
-     * are in that state already, or if this peer cannot be probed or may have only a deleted mesh key.
+     * are in that state already, if this peer cannot be probed, or if a mesh key (a secret that members share) was
+     * deleted on this host and the peer has not since proven that it has a remaining one.
      */
     private boolean beginAbsence(Silent peer, Departure why, long now) {
         if (absent.size() >= Absence.MAX_PEERS
@@ -421,8 +423,8 @@ public final class MemberTable {
     }
 
     /**
-     * Drops the peers restored from disk that have not answered in time, and stops probing the lost peers for which
-     * {@link #endAbsenceIfDue} finds a reason or that are no longer expected back.
+     * Drops the peers restored from disk that have not answered in time. Also stops probing each peer whose routes were
+     * removed, if it meets one of the conditions listed at {@link #endAbsenceIfDue}.
      */
     public void expire(long now) {
         register.takeEnded().forEach((name, cause) -> {
@@ -440,7 +442,10 @@ public final class MemberTable {
         }
     }
 
-    /** Stops probing each lost peer whose subnet, or a part of it, now belongs to one of the {@code owners}. */
+    /**
+     * Stops probing each peer whose routes were removed, if one of its subnets overlaps a subnet of {@code owners}, the
+     * peers that this host now routes to.
+     */
     public void giveWayTo(List<Peer> owners) {
         if (absent.size() > 0) {
             OwnedSubnets owned = new OwnedSubnets(owners);
@@ -452,7 +457,10 @@ public final class MemberTable {
         }
     }
 
-    /** Drops a peer whose Kubernetes Node was deleted, unless gossip hears it again. Returns whether it was dropped. */
+    /**
+     * Drops a peer whose Kubernetes Node was deleted, and returns true. Does nothing and returns false if the peer is
+     * unknown, is currently heard in gossip, or is routed to with a different agent process than {@code run} names.
+     */
     public boolean deleted(Advertisement run, long now) {
         PeerRecord peer = records.get(run.name());
         if (peer instanceof Absent) {
@@ -523,8 +531,9 @@ public final class MemberTable {
     }
 
     /**
-     * Returns the nanoseconds until the next of these timeouts: a peer restored from disk expires, the subnets of a
-     * peer that gossip no longer hears become free for a takeover, or the probing of a lost peer ends.
+     * Returns the nanoseconds until the next of these timeouts: a peer restored from disk expires, other hosts may take
+     * the subnets of a peer that is still routed to but unheard in gossip, or the probing of a peer whose routes were
+     * removed ends.
      */
     public OptionalLong untilChange(long now) {
         LongStream ofSilent = silent.peers()
@@ -553,8 +562,9 @@ public final class MemberTable {
     }
 
     /**
-     * Returns whether to remove the routes that this agent found in the kernel at startup, after a mesh key was
-     * deleted. Call it when {@link KeyProofs#GRACE} has passed, and gossip has reached no other host.
+     * Returns whether to remove the routes that this agent found in the kernel at startup. Call it only if gossip has
+     * reached no other host, although {@link KeyProofs#GRACE} has passed since this agent noticed that a mesh key was
+     * deleted on this host. The routes might lead to hosts that have only the deleted key.
      *
      * @param hosts the number of hosts that those routes lead to
      */
@@ -567,8 +577,9 @@ public final class MemberTable {
     }
 
     /**
-     * Notes that this agent was paused until {@code now}. If a mesh key was deleted, the peers get more time to prove
-     * that they have one of the remaining keys.
+     * Notes that this agent was paused, and could receive nothing, until {@code now}. This restarts the period
+     * {@link KeyProofs#GRACE}: after a mesh key is deleted on this host, a peer that gossip does not hear must prove
+     * within that period that it has a remaining key, or the routes to it are removed.
      */
     public void interrupted(long now) {
         keyExpiry.interrupted(now);
@@ -589,7 +600,10 @@ public final class MemberTable {
         return all;
     }
 
-    /** Returns the hosts that this host has stopped routing to, or stopped waiting for, since the last call. */
+    /**
+     * Returns the hosts that this host has stopped routing to, or whose return from an outage it has stopped expecting,
+     * since the last call.
+     */
     public Map<NodeName, Departure> departures() {
         Map<NodeName, Departure> all = Map.copyOf(departures);
         departures.clear();
@@ -629,9 +643,10 @@ public final class MemberTable {
     }
 
     /**
-     * Returns all advertisements, including those that duplicate a name or break the mesh's rules. A peer that gossip
-     * does not hear gets the lowest priority in subnet conflicts once {@link Policy#hold} has passed, or if its routes
-     * were removed and later restored. This lets a live host take over that peer's subnet.
+     * Returns all advertisements, including those that duplicate a name or fail {@link Policy#credible}. A peer that
+     * gossip does not hear gets the lowest priority in subnet conflicts once it has been unheard for the duration
+     * {@link Policy#hold}, or if its routes were removed and later restored. This lets a live host take over its
+     * subnet.
      */
     public List<Advertisement> claims(long now) {
         List<Advertisement> claims = new ArrayList<>(runs.others());

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <em>claim</em> here is an advertisement, in which a host states its name, node IP and subnets. It is
  * <em>known</em> if the member table already has it. To get a <em>confirmation</em> of a claim, this agent sends random
- * numbers to the claim's node IP. The advertising agent must return them, and any agent that it replaces must not
- * answer.
+ * numbers to the claim's node IP. The advertising agent must return them. If the claim would replace a known claim with
+ * the same name or node IP, the agent process that sent the known claim must not answer.
  *
- * <p>Only the route loop's thread uses this class. Times are nanoseconds of a monotonic clock.
+ * <p>Only the thread that updates the kernel's routes uses this class. Times are nanoseconds of a monotonic clock.
  */
 public final class NodeKeyCheck {
     /**
@@ -45,8 +45,8 @@ public final class NodeKeyCheck {
     static final Duration RETRY = Duration.ofSeconds(2);
 
     /**
-     * An advertisement is reported as refused only after this time, so that gossip can first drop the outdated
-     * advertisement of an agent that has restarted.
+     * An advertisement appears in {@link #rejections()} only after {@link #filter} has withheld it for this long, so
+     * that gossip can first drop the outdated advertisement of an agent that has restarted.
      */
     static final Duration QUIET = Duration.ofSeconds(10);
 
@@ -85,8 +85,9 @@ public final class NodeKeyCheck {
     private record Question(Advertisement claim, Advertisement known, Doubt doubt) {}
 
     /**
-     * Creates the check. The callback {@code confirm} takes a new advertisement and the accepted one that it would
-     * replace (or else the new one again). It asks the agent at the new one's address to confirm having sent it.
+     * Creates a filter against forged advertisements. The callback {@code confirm} asks the agent at a new
+     * advertisement's address to confirm having sent it. Its first argument is the new advertisement. Its second is the
+     * accepted advertisement that would be replaced, or the first argument again if no replacement is being checked.
      */
     public NodeKeyCheck(
             MemberTable members,
@@ -118,8 +119,8 @@ public final class NodeKeyCheck {
         pass.addPreferred();
         pass.ask();
         exclusions.heard(pass.removed);
-        // If the agent at a node IP has confirmed an advertisement as its own, those of other agents for that node IP
-        // are dropped, even an older one with a higher generation (a number that grows with each agent start).
+        // If the agent at a node IP has confirmed an advertisement as its own, those of other agent processes for that
+        // node IP are dropped, even if their generation number says that they started later.
         for (Advertisement winner : pass.winners) {
             pass.alive.removeIf(run -> run.nodeIp().equals(winner.nodeIp()) && run.boot() != winner.boot());
         }
@@ -160,8 +161,8 @@ public final class NodeKeyCheck {
     }
 
     /**
-     * Returns when {@link #filter} must run again, or nothing if no advertisement awaits a decision and no removal of a
-     * host from the mesh is pending.
+     * Returns when {@link #filter} must run again. Returns nothing if that method has no advertisement left to check
+     * for forgery, and no host removal or mesh key change left to apply.
      */
     public OptionalLong dueAt(long now) {
         return exclusions.hasNews() ? OptionalLong.of(now) : dueAt;
@@ -180,14 +181,14 @@ public final class NodeKeyCheck {
         return unconfirmed;
     }
 
-    /** A pass checks the advertisements in one list of members, and collects the results for {@link #filter}. */
+    /** A pass sorts one list of members for {@link #filter} into authentic and possibly forged advertisements. */
     private final class Pass {
         final List<Advertisement> alive = new ArrayList<>();
         final List<Advertisement> winners = new ArrayList<>();
 
         /**
-         * These advertisements were accepted earlier. {@link #filter} must return them too, so that each wins against a
-         * competing advertisement with the same host name.
+         * These accepted advertisements each have a competitor with the same host name in {@link #alive}.
+         * {@link #filter} must return both, so that the member table can compare them and keep the accepted one.
          */
         final Set<Advertisement> preferred = new HashSet<>();
 
@@ -239,8 +240,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Adds each advertisement in {@link #preferred} that is missing from the result because a member has
-         * overwritten it in gossip. Otherwise, a competing advertisement with the same host name would win.
+         * Adds to {@link #alive} each advertisement in {@link #preferred} that is missing there because a member has
+         * overwritten it in gossip. Otherwise, the member table would use another advertisement for that host name.
          */
         void addPreferred() {
             if (!preferred.isEmpty()) {
@@ -254,8 +255,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Asks hosts to confirm that advertisements which are not accepted yet are their own. The most overdue requests
-         * are sent first.
+         * Asks hosts to confirm that they sent the advertisements that {@link #filter} withholds as possibly forged. A
+         * request is due at once and then every {@link #RETRY}; those that have been due longest are sent first.
          */
         void ask() {
             questions.sort(Comparator.comparingLong(question -> question.doubt.askAt - now));
@@ -337,7 +338,10 @@ public final class NodeKeyCheck {
             return replaces;
         }
 
-        /** Returns whether {@code claim} may use its host name, which {@code known} may hold at another address. */
+        /**
+         * Returns whether the advertisement {@code claim} is allowed to use its host name. {@code known} is the already
+         * accepted advertisement with that name, if any, and can have a different node IP.
+         */
         private boolean mayUseName(Advertisement claim, @Nullable Advertisement known) {
             if (known == null
                     || known.nodeIp().equals(claim.nodeIp())
@@ -351,8 +355,8 @@ public final class NodeKeyCheck {
             if (isHeard(known)
                     && claim.boot() != known.boot()
                     && !known.subnets().isEmpty()) {
-                // Without subnets and without a rank, the new advertisement loses against the accepted one with the
-                // same host name, and is reported as a duplicate name.
+                // The new advertisement is passed on without subnets and with the lowest priority in conflicts. So the
+                // accepted one keeps the host name, and the new one is reported as a duplicate name.
                 alive.add(claim.withoutRights());
                 preferred.add(known);
             } else if (claim.key().equals(known.key()) && isSigned(claim)) {
@@ -365,9 +369,11 @@ public final class NodeKeyCheck {
 
         /**
          * Returns whether the agent at the advertised address has confirmed that it sent the advertisement
-         * {@code claim}. If not, {@code claim} is not accepted yet, and that agent is asked to confirm it. No agent is
-         * asked, and the result is false, if {@code claim} differs from {@code known} and either host is behind a
-         * shared NAT address.
+         * {@code claim}. If not, that agent is asked to. No agent is asked, and the result is false, if the two
+         * advertisements differ and the sender of either is behind a shared NAT address.
+         *
+         * @param known the accepted advertisement that {@code claim} would replace, or {@code claim} itself if no
+         *     replacement is being checked
          */
         private boolean confirmOrAsk(Advertisement claim, Advertisement known, String reason) {
             if (!claim.equals(known) && (claim.hasPlaceholder() || known.hasPlaceholder())) {
@@ -395,7 +401,7 @@ public final class NodeKeyCheck {
 
         /**
          * Records that the advertisement {@code claim} is not accepted yet. If it has overwritten the accepted
-         * advertisement {@code known} in gossip, {@code known} is added to the result in its place.
+         * advertisement {@code known} in gossip, {@link #filter} returns {@code known} in its place.
          */
         private Doubt doubt(Advertisement claim, @Nullable Advertisement known, String reason) {
             Doubt doubt = doubts.getOrDefault(claim.boot(), new Doubt(now, now));

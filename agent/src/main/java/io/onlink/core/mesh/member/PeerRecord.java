@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A record describes one peer in the {@link MemberTable}. There is one subclass for each of the states alive, silent
- * and absent, with only the fields that matter in that state. Times are nanoseconds of a monotonic clock.
+ * A record describes one peer in the {@link MemberTable}. Its subclass says whether the peer's agent answers in gossip
+ * ({@link Alive}) and, if not, whether this host still routes to the peer ({@link Silent}) or has removed those routes
+ * but still probes the peer ({@link Absent}). Times are nanoseconds of a monotonic clock.
  */
 abstract sealed class PeerRecord {
     final Advertisement claim;
@@ -73,7 +74,10 @@ abstract sealed class PeerRecord {
 
     /** Gossip no longer hears the agent of a silent peer, but this host still routes to that peer. */
     static final class Silent extends Unheard {
-        /** The routes to the peer stay for this reason, which follows from the result of the last liveness probe. */
+        /**
+         * This host keeps its routes to the peer for this reason, although the peer's agent does not answer in gossip.
+         * The reason follows from the result of the last liveness probe.
+         */
         Silence silence = Silence.ASKED;
 
         /** The peer's host was last known to answer at this time. */
@@ -95,8 +99,8 @@ abstract sealed class PeerRecord {
         private boolean wasAbsent;
 
         /**
-         * This is the serial number of the last liveness probe of this peer. It is 0 before the first probe, which puts
-         * the peer ahead of all peers that were already probed.
+         * This is the serial number of the last liveness probe of this peer, or 0 before the first probe. When probes
+         * of several peers are due, the peer with the lowest number is probed first.
          */
         private long turn;
 
@@ -140,7 +144,10 @@ abstract sealed class PeerRecord {
         }
     }
 
-    /** This host has removed its routes to an absent peer, and restores them if a probe through the tunnel succeeds. */
+    /**
+     * This record describes a peer that answered neither gossip nor liveness probes, so this host has removed its
+     * routes to that peer. The routes are restored if a later probe through the tunnel succeeds.
+     */
     static final class Absent extends Unheard {
         final Absence absence;
 

@@ -7,7 +7,12 @@ package io.onlink.core.mesh.member;
  * only silent, and this agent probes the peer's kernel. {@link Silence} has the result of the last probe. If the kernel
  * does not answer, this host removes its routes to the peer. The peer is then absent for ten minutes, in which an
  * answer through the tunnel restores the routes. After that the peer is gone, and gets routes again only when its agent
- * answers in gossip.
+ * answers in gossip. The mesh still expects a gone peer to return, but not a former peer.
+ *
+ * <p>Below, "forget" is the command {@code onlink forget}, and to "ask" is to send a probe. {@code hold} is a
+ * configured time limit. "Its Node" is the peer's Kubernetes Node object. A host is "short-lived" if it is configured
+ * as ephemeral, as for autoscaling, and "lasting" otherwise. The row "a key was deleted" means that a shared mesh key
+ * was deleted on this host, and the peer has not proven in time that it has one of the remaining keys.
  *
  * <pre>
  *         agent unheard            no answer            ten minutes          forget
@@ -58,7 +63,10 @@ public enum PeerState {
      */
     public sealed interface Reason permits Departure, Silence, Event {}
 
-    /** These reasons for a peer's change of state are neither a {@link Departure} nor a {@link Silence}. */
+    /**
+     * An event says why a peer's state changes: gossip hears the peer's agent, or this agent stops probing an
+     * unreachable peer whose routes were already removed.
+     */
     enum Event implements Reason {
         HEARD,
         TIME_IS_UP,

@@ -22,16 +22,17 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
     static final int MAX_ASKED = 100;
 
     /**
-     * This lower limit of probes per {@link #ROUND} applies to peers whose routes were removed, and while no other host
-     * answers this one.
+     * This maximum replaces {@link #MAX_ASKED} for peers whose routes were removed, and for unresponsive peers while no
+     * other host answers this host.
      */
     static final int MAX_ASKED_ALONE = 3;
 
     static final Duration ROUND = Duration.ofMillis(625);
 
     /**
-     * Each probe takes a share of a {@link #ROUND} from the rate limit. The shares of the probes so far end at this
-     * time, which may be about one round in the future.
+     * This time enforces the limit of N probes per {@link #ROUND}: each probe advances it by {@code ROUND / N},
+     * starting from now if it is in the past. No probe is sent while it is about one {@code ROUND} or more in the
+     * future.
      */
     private OptionalLong usedUntil = OptionalLong.empty();
 

@@ -19,9 +19,9 @@ public record RegisterFiles(
             new RegisterFiles(Stored.nowhere(), Stored.nowhere(), Stored.nowhere(), Stored.nowhere());
 
     /**
-     * Reads the four state files, and merges their lines into one record for each host. The files are written one by
-     * one, so they can disagree after a crash. A host counts as part of the mesh only if the file {@code nodes} lists
-     * it and it does not match {@code removed}.
+     * Reads the state files {@code nodes}, {@code former}, {@code reserved} and {@code dead}, and merges their lines
+     * into one record for each host. The files are written one by one, so they can disagree after a crash. A host
+     * counts as part of the mesh only if {@code nodes} lists it and it does not match the predicate {@code removed}.
      */
     Map<NodeName, HostRecord> read(Predicate<KnownNode> removed) {
         Map<NodeName, HostRecord> records = new LinkedHashMap<>();

@@ -40,7 +40,7 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
 
     /**
      * Returns a copy that also reserves the subnets of the peers that this host had before its reboot, because those
-     * peers may be rebooting too. Ephemeral peers get no reservation.
+     * peers may be rebooting too. No subnet is reserved for a peer that is configured as short-lived (ephemeral).
      */
     public ReservedSubnets with(List<Advertisement> cachedPeers) {
         Set<Reserved> all = new LinkedHashSet<>(oldestFirst);
@@ -52,9 +52,9 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
     }
 
     /**
-     * Returns the reservations that matter to {@code chooser}, a host that is choosing its subnet: its own, and those
-     * that it should avoid. Unless the chooser is ephemeral, the result omits the reservations of another host with the
-     * same node IP, because the chooser has replaced that host.
+     * Returns the subnets that are kept for their last owners, so that the host {@code chooser} can take its own subnet
+     * again and avoid those of other hosts. The result omits the subnets of another host with the same node IP, because
+     * {@code chooser} has replaced that host, unless {@code chooser} is configured as short-lived (ephemeral).
      */
     public List<Held> heldFor(Advertisement chooser) {
         List<Held> held = new ArrayList<>();

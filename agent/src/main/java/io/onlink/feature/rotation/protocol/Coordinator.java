@@ -55,7 +55,13 @@ public final class Coordinator {
      */
     private Set<Long> told = Set.of();
 
-    /** All commands of the coordinator use these objects. {@code seconds} gives the Unix time, only for display. */
+    /**
+     * The code for {@code onlink key}, {@code onlink remove} and {@code onlink forget} shares these objects.
+     *
+     * @param own carries out signed requests, such as to remove a host, on this host
+     * @param orders sends such requests and collects the replies
+     * @param seconds gives the Unix time, only for display
+     */
     public record Parts(Self self, KeyStore store, Hosts hosts, Recipient own, Orders orders, LongSupplier seconds) {}
 
     /**
@@ -190,8 +196,9 @@ public final class Coordinator {
     }
 
     /**
-     * Makes all members remove the named host from the mesh. If {@code then} asks for a new mesh key, {@code out} also
-     * gets a plan for {@link #rotate}.
+     * Makes all members remove the named host from the mesh. If {@code then} asks for a new mesh key, also determines
+     * which hosts are to get that key and stores the result in {@code out}. The key changes only when the caller then
+     * passes {@code out} to {@link #rotate}.
      */
     public void remove(NodeName name, String approval, Then then, Transcript out) {
         Optional<Host> found = target(name, out);

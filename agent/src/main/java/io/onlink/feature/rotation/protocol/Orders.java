@@ -32,8 +32,8 @@ public final class Orders {
     private static final Duration REPEAT = Duration.ofMillis(500);
 
     /**
-     * At most this many requests are sent in each timer tick, which makes 2,500 a second. The rate is limited because
-     * the signature of each reply has to be verified.
+     * Each call of {@link #send} sends at most this many signed requests (such as to rotate the mesh key) to other
+     * hosts per timer tick, or 2,500 a second. The rate is limited because each reply's signature has to be verified.
      */
     private static final int PER_TICK = 50;
 
@@ -144,8 +144,8 @@ public final class Orders {
         final Map<NodeName, Receipt> receipts = new HashMap<>();
 
         /**
-         * A reply can name hosts that the replying host knows, and that may be missing from the request's receivers.
-         * This set has those names. Each name is kept once, because thousands of replies may list it.
+         * A host that answers a request from {@link #send} can name hosts to which that request may not have been sent.
+         * This set keeps each such name once, because thousands of replies may list it.
          */
         private final Set<NodeName> others = new HashSet<>();
 
@@ -167,8 +167,8 @@ public final class Orders {
         }
 
         /**
-         * Returns the signed request for {@code host}. The request is created only when it is first needed, so that
-         * signing for all hosts of a large mesh at once does not block the calling thread.
+         * Returns the signed request that tells {@code host} what to do, such as to rotate the mesh key. It is created
+         * on first use, so that signing for all hosts of a large mesh at once does not block the calling thread.
          */
         Letter letterTo(Host host) {
             return open.computeIfAbsent(host.name(), name -> {
@@ -182,8 +182,8 @@ public final class Orders {
         }
 
         /**
-         * Stores a host's reply. A reply can name hosts that may be missing from the request's receivers. To save
-         * memory, the stored reply keeps only the names that no earlier reply had.
+         * Stores a host's reply to a request from {@link #send}. A reply can name hosts to which the request may not
+         * have been sent. To save memory, the stored reply keeps only the names that no earlier reply had.
          */
         void take(Host sender, Receipt receipt) {
             open.remove(sender.name());
@@ -221,8 +221,9 @@ public final class Orders {
         }
 
         /**
-         * Sends the host {@code to} its request once. The request is addressed by boot id (the id of an agent run),
-         * which is looked up for each attempt, because the receiver's agent gets a new boot id when it restarts.
+         * Makes one attempt to send a signed request, such as to rotate the mesh key, to the host {@code to}. The
+         * receiver is addressed by boot id (the id of an agent run), which is looked up for each attempt, because it
+         * changes when the receiver's agent restarts.
          */
         private void transmit(Host to, Attempt attempt) {
             Host latest = hosts.find(to.name()).orElse(to);

@@ -168,9 +168,10 @@ public final class Recipient {
     }
 
     /**
-     * Returns the hosts that this host knows, and that the sender of {@code order} may have left out of the order's
-     * receivers. Usually the receivers are exactly the hosts that this host's gossip reports as alive; then only
-     * unreachable hosts are returned.
+     * Returns the known hosts that the sender of {@code order}, a signed request, may have overlooked; hosts that the
+     * request explicitly excludes are ignored. If the request's hash of its receivers' names matches the hosts that
+     * this host sees as alive, only the unreachable hosts can have been overlooked, so only they are returned.
+     * Otherwise all known hosts are returned, or none if the request has no such hash.
      */
     private List<NodeName> others(Order order) {
         if (order.getRecipients().isEmpty()) {

@@ -180,8 +180,7 @@ class HostReachabilityTest {
 
     /**
      * A missing local route and a router's ICMP error make connect() fail in the same way. The missing route must count
-     * as "probe not sent", and the ICMP error as "host does not answer". A router sends only a limited number of ICMP
-     * errors per second.
+     * as "probe not sent", and the ICMP error as "host does not answer".
      */
     @Test
     @Tag("netns")

@@ -152,9 +152,8 @@ class MemberTableTest {
         Reservations.Held held = new Reservations.Held(B.name(), B.subnets().get(0));
         gossip(20, C, D, e);
         assertThat(held()).containsExactly(held);
-        // Host e wants a part of the subnet of host B, which is silent in gossip, and host C already objects to that
-        // choice. One objection is enough, so the host under test adds none, but keeps an objection that it has already
-        // made.
+        // Host e wants a part of the subnet of host B, which is silent in gossip. Host C already announces that the
+        // subnet is taken, so the host under test announces this only if it was doing so before (second assertion).
         gossip(30, C.reserving(new Reservations(Optional.empty(), List.of(held))), D, e);
         assertThat(held()).isEmpty();
         assertThat(held(held)).containsExactly(held);

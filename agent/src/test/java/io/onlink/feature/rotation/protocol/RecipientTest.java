@@ -293,7 +293,10 @@ public class RecipientTest {
                 .allMatch(order -> refusal(order).equals("it cannot read the order"));
     }
 
-    /** Returns an adapter through which {@code BadFramesTest} sends valid and invalid rotation requests to host b. */
+    /**
+     * Returns host b's receiver of key rotation requests, wrapped as a {@link Topic} so that {@code BadFramesTest} can
+     * send it valid and invalid requests.
+     */
     public Topic topic() throws Exception {
         return new Topic() {
 
