@@ -65,7 +65,7 @@ public final class MeshApi implements Subsystem {
     private final Supplier<Set<String>> otherKeys;
 
     /**
-     * Creates the API for pages about other hosts. The constructor sends nothing to other agents.
+     * Creates the HTTP endpoints that report on other hosts. The constructor sends nothing to other agents.
      *
      * @param status supplies this host's status
      * @param otherKeys supplies the addresses from which gossip with an unknown key has come in the last hour

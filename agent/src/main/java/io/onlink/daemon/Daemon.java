@@ -270,7 +270,7 @@ public final class Daemon {
 
     /**
      * Joins the mesh: feeds gossip events and kernel notifications into the loop that reconciles the routes, and starts
-     * the subsystems (the agent's features).
+     * the components that run beside that loop, such as key rotation, DNS and status reports.
      */
     private Joined join(Startup startup, Prepared host, ControlApi api, EventRouter router)
             throws KernelException, MembershipException {

@@ -43,8 +43,8 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
         // asks the mesh for a subnet even if its tunnel still has one, because another host may own that one by now.
         boolean newcomer = loaded.memory().isInvited()
                 && loaded.state().seniority(loaded.state().subnets()) == 0;
-        // This host releases its subnet for other hosts when it leaves the mesh or renumbers. The tunnel may still have
-        // that subnet, but this host must not use it again unless the other hosts agree.
+        // This host releases its subnet for other hosts when it leaves the mesh or renumbers. The tunnel link may still
+        // have an address from that subnet, but this host must not use the subnet again unless the other hosts agree.
         boolean gaveUp = renumber || loaded.state().hasSurrendered();
         if (auto == null || (!gaveUp && !newcomer && auto.inUse().isPresent())) {
             return Optional.of(loaded);

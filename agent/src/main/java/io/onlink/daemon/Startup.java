@@ -297,7 +297,10 @@ public record Startup(
         return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority(), config.acceptLans());
     }
 
-    /** Creates this host's mesh node, which advertises {@code subnets}: none while the host is still choosing one. */
+    /**
+     * Creates the object that wires together this agent's gossip, route updates and kernel access. The agent advertises
+     * {@code subnets}, which is empty while this host is still choosing a subnet.
+     */
     Node node(String version, List<Prefix> subnets, Kernel through, Platform.Routing routing) {
         NodeSettings settings = new NodeSettings(
                 new NodeName(config.nodeName()),

@@ -133,7 +133,10 @@ class CleanupIT extends OnHosts {
                 .startsWith("77: onlink: this process lacks CAP_NET_ADMIN; grant that capability");
     }
 
-    /** The agent must exit with status 0. Otherwise systemd would restart the agent, and the host would join again. */
+    /**
+     * After {@code onlink leave}, the agent must exit with status 0 even if it could not remove its tunnel address.
+     * Otherwise systemd would restart the agent, and the host would join again.
+     */
     @Test
     void leaveReportsWhatItCannotRemove() throws Exception {
         Process agent = net.agent(1);

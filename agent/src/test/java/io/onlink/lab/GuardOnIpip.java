@@ -249,7 +249,7 @@ final class GuardOnIpip {
         byte[] middle = Packets.nested(headers - 1, "10.42.3.9", "10.99.0.1", inner);
         Wire.send(hosts.of("c"), "10.99.0.1", List.of(Packets.in("10.99.0.3", "10.99.0.1", middle)));
         fence();
-        // The second call of fence() sent two IPIP packets of its own, whose decapsulations must not count.
+        // Subtract the decapsulations of the two IPIP marker packets that the previous line sent.
         long cost = hosts.decapsulated("a") - start - 2;
         assertThat(cost).isBetween(most == headers ? headers : 0L, (long) most);
         return cost + " decapsulations";

@@ -37,7 +37,8 @@ class MeshIT extends OnHosts {
 
     @Test
     void stoppedAgentKeepsRoutesUnlessToldToLeave() throws Exception {
-        // Routes to a silent peer expire after the --hold time. One hour ensures that they outlast this test.
+        // If a peer's agent has stopped and its host answers probes only outside the tunnel, the routes to that peer
+        // expire after the --hold time. One hour ensures that they outlast this test.
         Process stays = net.agent(1, "--hold", "1h");
         Process leaves = net.agent(2, "--on-stop", "leave");
         net.agent(3, "--hold", "1h");

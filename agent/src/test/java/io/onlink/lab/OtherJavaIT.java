@@ -53,7 +53,7 @@ class OtherJavaIT {
             await().until(() -> net.onlink(1, "paths").endsWith(": ok\n"));
             net.onlink(1, "leave");
             Netns.awaitEnd(agent, 0);
-            // Every log line must have the agent's date and INFO format, so a warning of the JVM fails this check too.
+            // Each checked line must start with a timestamp and the log level INFO, so a JVM warning fails the test.
             String log = SlowMachine.withoutAnyDelays(net.log(1));
             assertThat(log.lines().skip(1).filter(line -> !line.contains("tunl0 is of kind veth")))
                     .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\dT.* INFO  .*"));

@@ -41,8 +41,8 @@ import java.util.TreeMap;
  *       from its previous run, and keeps that route.
  *   <li>I2: a host has no route to a peer that has been without power or unreachable for 15 s. It has no route to a
  *       peer that left 10 s ago and was reachable then. Neither rule applies to a host that was connected with no other
- *       host in that time. A host has no route to a peer whose agent has ended and whose tunnel does not answer, after
- *       {@code hold} (60 s) plus 30 s.
+ *       host in that time. A host has no route to a peer whose agent has ended and whose kernel answers no probes
+ *       through the tunnel, after {@code hold} (60 s) plus 30 s.
  *   <li>I3: an agent never changes another program's route, even when it leaves the mesh.
  *   <li>I4: routes to a prefix that a host owns, or to a part of one, never form a loop. Routes to a prefix that only
  *       malicious members claim form no loop 30 s after the last false message, among hosts that have been healthy and
@@ -56,27 +56,30 @@ import java.util.TreeMap;
  *   <li>I7: killing an agent changes nothing in the kernel, and neither does an agent that has ended.
  *   <li>I8: no agent removes a route to a host that has power, has not left, and has been reachable ever since gossip
  *       stopped listing it as alive, while at most 5 % of packets are lost and the outgoing packets of at most one host
- *       are queued, for at most 3 s. The route stays while the peer's tunnel answers, if the agent has heard of the
- *       peer or has it in its state directory. In all other cases it stays for at least {@code hold} less 5 s. A route
- *       that exists only because of a false claim does not count.
+ *       are queued, for at most 3 s. The route stays while the peer answers probes through the tunnel, if gossip has
+ *       reported the peer since the agent's start or the agent's on-disk peer cache lists the peer. In all other cases
+ *       the route stays for at least {@code hold} less 5 s. A route that exists only because of a false claim does not
+ *       count.
  *   <li>I9: no agent's loop spins, and false messages never make an agent list more than {@value #MAX_MEMBERS} members.
  *   <li>I10: no agent changes its kernel, including IPsec states and policies, later than {@code hold} plus 45 s after
  *       the last fault. The exception is closing a UDP port, which happens six minutes after the port's last use. For a
  *       host that chooses its subnet after the last fault, the limit counts from that choice, because its agent starts
  *       only then.
  *   <li>I11: at the end all agents, if there are at least two, have equal views and are ready. They have exactly the
- *       routes to each other and to hosts without an agent whose tunnels answer. They may also have a route to the
- *       tunnel address of an absent host.
+ *       routes to each other and to hosts that run no agent but answer probes through the tunnel. If an agent has
+ *       removed its routes to an unresponsive peer, it may also have a route to that peer's tunnel address, to probe
+ *       for the peer's return.
  *   <li>I12: while no path is cut, the first view that an agent considers complete contains every agent that has been
- *       healthy. In a run with false messages a member may appear in the view a second later: it may have refuted so
- *       many reports about itself that the agent asks it directly instead of trusting others.
+ *       healthy. In a run with false messages a member may appear in the view a second later: denying false reports of
+ *       its death raises the member's gossip version number (incarnation), and an agent accepts a very high number only
+ *       after asking the member directly.
  *   <li>I13: a host that hears from no other host, and has routes to four peers or more, removes no route.
  *   <li>I14: no host chooses a subnet that another host has or routes, if the two have been connected for 10 s. Hosts
  *       that were not connected may choose the same subnet; then one of them gives it up.
- *   <li>I15: with {@code encrypt: require}, a packet for a subnet that the host has routed to its owner never leaves
- *       unencrypted: the outer packets of each route match an IPsec policy that encrypts or blocks, and a subnet
- *       without a tunnel route has a route of type {@code unreachable}. This holds until the host leaves the mesh, and
- *       after a reboot from the agent's start.
+ *   <li>I15: with {@code encrypt: require}, once a host has had a route to a peer's subnet via that peer, no packet for
+ *       that subnet leaves the host unencrypted: the outer packets of each route match an IPsec policy that encrypts or
+ *       blocks, and a subnet without a tunnel route has a route of type {@code unreachable}. This holds until the host
+ *       leaves the mesh, and after a reboot from the agent's start.
  *   <li>I16: at the end each pair of agents uses the most preferred carrier that their settings and the network allow,
  *       and packets pass in both directions. If both agents encrypt, their packets are encrypted and unencrypted ones
  *       are dropped. If one requires encryption and the other has it off, no packet passes. No tunnel link is left
@@ -465,8 +468,8 @@ final class Invariants {
             return;
         }
         long downFor = peer.agentHealth.unhealthyFor(now());
-        // A host that was cut off from the peer from the peer's last start until the peer left the mesh does not know
-        // that the peer left. It still has the advertisement from the previous run of the peer's agent.
+        // The host can know that the peer left the mesh only if gossip has told it about the agent process that left
+        // (leftBoot). A host that was cut off for that process's whole lifetime knows only earlier processes.
         boolean knowsOfLeave =
                 peer.left && agentOf(host).knowsBoot(peer.leftBoot) && couldPassOnLeave(host, peer, downFor + RECOVERY);
         boolean silent = durationOf(silentSince, host, peer) > DETECTION;
@@ -492,8 +495,9 @@ final class Invariants {
     }
 
     /**
-     * Two hosts may have the same {@code subnet}. Returns whether {@code routes}, the routes of {@code host}, send it
-     * to one of them that gossip lists as alive, or listed so recently that routes to that host may still be kept.
+     * Returns whether {@code routes}, the routes of {@code host}, have as the next hop for {@code subnet} a peer that
+     * has this subnet, and that gossip lists as alive or did so at most {@code hold} plus 1 s ago. Such a route is
+     * valid even if a second peer has since taken the same subnet.
      */
     private boolean isHeldForFormerOwner(SimHost host, Prefix subnet, Map<Prefix, Ipv4> routes) {
         return world.hosts().stream()
@@ -571,9 +575,9 @@ final class Invariants {
     }
 
     /**
-     * Returns whether this host, the only one whose agent still runs, may keep its routes to dead peers. An agent that
-     * has lost contact with three peers at once, or has just started, cannot tell whether the peers are dead or its own
-     * host is cut off.
+     * Returns whether {@code host}, the only one whose agent still runs, may keep its routes to dead peers because its
+     * agent cannot tell whether they are dead or {@code host} is cut off. This is so if the agent routes to at least
+     * three peers and none of them answers, or if it does not yet believe that it knows all members.
      */
     private boolean mayAssumeIsolation(SimHost host) {
         SimAgent agent = agentOf(host);

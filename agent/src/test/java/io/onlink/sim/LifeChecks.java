@@ -36,8 +36,9 @@ final class LifeChecks {
     private final Map<SimHost, Set<NodeName>> missed = new HashMap<>();
 
     /**
-     * The hosts with these names have run an agent, died, left the mesh, or been replaced, or may have been affected by
-     * {@code onlink remove} or {@code onlink forget}, since {@link #check} last ended.
+     * An agent that is not running at the next {@link #check} is not required to know whether the hosts named here are
+     * members. They are the hosts that are running at that check, and those that died, left, were replaced or were
+     * removed since the previous check. After {@code onlink forget}, they are all hosts that a check has seen running.
      */
     private final Set<NodeName> changed = new HashSet<>();
 
@@ -63,9 +64,9 @@ final class LifeChecks {
     }
 
     /**
-     * Records that {@code onlink forget} has made the mesh stop expecting any dead host to return. The command collects
-     * the dead hosts from the lists of all running members, so even a member that missed earlier events forgets all its
-     * dead hosts.
+     * Records that {@code onlink forget} has made the mesh stop expecting any dead host to return. The command asks
+     * every running member which dead hosts it still expects, and tells all members to forget all of those hosts. So
+     * the running members agree afterwards, even those whose agents were down when other hosts joined or left.
      */
     void allAreForgotten() {
         changed.addAll(names);

@@ -68,7 +68,10 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         }
     }
 
-    /** Asks the reachable members which agents have left the mesh, as a real agent does once after it has joined. */
+    /**
+     * Makes this simulated agent ask the reachable members for the boot ids (one per agent process) of the processes
+     * that announced leaving the mesh. A real agent asks this once after it has joined.
+     */
     private void askWhoHasLeft() {
         Set<Long> boots = new HashSet<>();
         for (SimHost other : world.hosts()) {

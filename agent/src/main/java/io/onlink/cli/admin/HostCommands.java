@@ -64,8 +64,8 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * This class has the short commands that work on the local host, such as {@code cleanup}, {@code config} and the
- * commands that the systemd units run.
+ * This class implements commands that work on the local host, such as {@code cleanup}, {@code config} and the commands
+ * that the systemd units run.
  */
 public final class HostCommands {
     /** {@code onlink cleanup} waits up to this long for an agent that was just stopped to exit. */

@@ -285,8 +285,8 @@ public final class DoctorChecks {
         boolean managed = Programs.run("nmcli", "-g", "GENERAL.STATE", "device", "show", link)
                 .output()
                 .matches("(?s)[0-9]+ \\((?!unmanaged|unavailable|.*externally).*");
-        // If another program has configured the link, the problem is reported as a note and not as an error. 'onlink
-        // doctor --fix' acts only on errors, so it then leaves the link alone.
+        // If another program has configured the link, the finding that systemd-networkd or NetworkManager manages the
+        // link is a note, not an error. 'onlink doctor --fix' acts only on errors, so it leaves such a link alone.
         boolean stays = (file.isPresent() || managed) && NetworkManagers.isConfigured(link, config, kernel);
         String advice = stays
                 ? "Onlink leaves the link as it is. Once only Onlink needs it (see docs/takeover.md), run"

@@ -80,9 +80,9 @@ final class NewHost {
     }
 
     /**
-     * Uses the setting {@code public-ip}, if it is an explicit address, as the default of {@code private-network}.
-     * Hosts with the same value of {@code private-network} treat each other as being in the same private network. The
-     * value is only a name; by default, it is the public address of the first host that is set up in that network.
+     * Uses this host's setting {@code public-ip}, if it is an explicit address, as the default of {@code
+     * private-network}. That value is only a name: hosts with the same value treat each other as being in the same
+     * private network.
      */
     void nameNetwork() {
         settings.values(Setting.PUBLIC_IP).stream()

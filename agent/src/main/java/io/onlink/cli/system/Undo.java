@@ -36,7 +36,7 @@ public final class Undo {
         }
     }
 
-    /** Returns whether an undo script exists for the program {@code name}, whose files Onlink has then changed. */
+    /** Returns whether a script is stored that reverts Onlink's changes to the files of the program {@code name}. */
     static boolean has(String name) {
         return DIRECTORY.resolve(name).toFile().exists();
     }

@@ -62,7 +62,10 @@ final class Admission {
         return batch.gossip() != null || !batch.confirmed().isEmpty() || untilDue(now) <= 0;
     }
 
-    /** Returns the nanoseconds until the latest list of members from gossip has to be checked again. */
+    /**
+     * Returns the nanoseconds until {@link #judge} must validate the members again even without new gossip, for example
+     * because the grace period for two hosts with the same name ends.
+     */
     long untilDue(long now) {
         return LongStream.concat(duplicates.until().stream(), keyCheck.dueAt(now).stream())
                 .map(at -> at - now)
@@ -72,8 +75,8 @@ final class Admission {
 
     /**
      * Validates the advertisements in gossip's latest list of members, and puts the valid ones into the member table.
-     * Returns whether the result of the validation has changed, or {@code batch} has a new member list or an agent's
-     * confirmation that an advertisement is its own.
+     * Returns whether the accepted or refused members differ from those of the previous call. Also returns true if
+     * {@code batch} has a new member list, or a peer's answer to a challenge that tests for impersonation.
      */
     boolean judge(EventQueue.Batch batch, long now) {
         unchecked = batch.gossip() != null ? batch.gossip() : unchecked;

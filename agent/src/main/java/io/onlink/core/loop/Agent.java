@@ -58,8 +58,8 @@ public final class Agent {
         /** The kernel has reported a network change, so the agent may have to repair its links or routes. */
         KERNEL,
         /**
-         * No peer has changed: the loop woke up only to send a liveness probe, to read a probe's result or to recheck
-         * advertisements.
+         * No peer has changed: the agent woke up only to send a liveness probe, to read a probe's result or to check
+         * gossip's list of members again for impersonation and duplicate names.
          */
         NO_NEWS,
         TIMER
@@ -96,7 +96,7 @@ public final class Agent {
                 && settings.rules().refuse(peer).isEmpty();
     }
 
-    /** Runs the loop until a stop or leave event. Returns true if the host is to leave the mesh. */
+    /** Runs the agent's main event loop until a stop or leave event. Returns true if this host is to leave the mesh. */
     public boolean run() throws InterruptedException {
         pass(Trigger.STARTUP, false, OptionalLong.empty());
         while (true) {

@@ -106,7 +106,7 @@ public final class AgentContext {
      * Sets where the agent reads the results of the probe packets that test the network path to each peer.
      *
      * @param tables supplies a snapshot of the results, from which a reconciliation chooses tunnel types and MTUs
-     * @param newest the live results, which features such as the host checks and IPsec read after each reconciliation
+     * @param newest the live results, which features such as firewall diagnosis and IPsec read after a reconciliation
      */
     public AgentContext paths(Supplier<PathFacts> tables, ProbeResults newest) {
         paths = tables;

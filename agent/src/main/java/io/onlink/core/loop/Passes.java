@@ -169,7 +169,7 @@ final class Passes {
     /**
      * Saves the peers that this host routes to, for the agent's next start. An empty list normally does not replace the
      * saved one, because this host may only be isolated. An empty list is saved after a peer has left the mesh or a
-     * mesh key was deleted, so that a restart does not restore the routes to such peers.
+     * mesh key was deleted, so that a restart restores no routes to peers that have left or have only the deleted key.
      */
     private void storePeers() {
         boolean keyDeleted = context.keyProofs.isPending();

@@ -26,8 +26,8 @@ final class PeerSelection {
     private @Nullable Decided decided;
 
     /**
-     * This record caches the selected peers ({@code view}) with the inputs of that selection, because most
-     * reconciliations have the same inputs as the one before.
+     * This record caches which peers this host routes to ({@code view}). The other components are the inputs from which
+     * {@code view} was computed; most reconciliations have the same inputs as the one before.
      */
     private record Decided(LocalConstraints here, List<Advertisement> claims, Set<NodeName> yielding, PeerView view) {}
 
@@ -126,8 +126,8 @@ final class PeerSelection {
 
     /**
      * Returns whether {@code dst} lies in the ranges in which peers may advertise LANs, and contains a member's node
-     * IP. The agent's previous run may have left a route to {@code dst}, if that member joined while the agent was
-     * stopped.
+     * IP. A route to such a prefix, left by the agent's previous run, could divert that member's underlay traffic into
+     * a tunnel.
      */
     private boolean coversAMember(Prefix dst) {
         return settings.rules().lans().stream().anyMatch(lan -> lan.contains(dst))

@@ -290,7 +290,8 @@ public final class Reconciler {
         }
 
         /**
-         * Adds missing "unreachable" routes. Returns the other changes to such routes, for the caller to apply last.
+         * Adds missing "unreachable" routes. Returns the deletions of obsolete ones, which the caller must apply after
+         * it has written the routes to the peers.
          */
         List<Change> addUnreachableRoutes() throws KernelException {
             Map<Boolean, List<Change>> changes = Stream.concat(
@@ -348,8 +349,9 @@ public final class Reconciler {
             if (failures.isEmpty()) {
                 routes.addAll(desired.besides(before.routes()));
                 routes.addAll(desired.besides(before.standby()));
-                // Standby routes carry only the probes of a tunnel type that is not in use. A standby route that is
-                // still desired is not returned as obsolete, even if no regular route has its destination.
+                // A standby route carries only probes that test whether a peer is reachable over an unused tunnel type.
+                // besides() returns each route whose destination has no desired non-standby route, so its result can
+                // include standby routes that are still desired.
                 routes.removeAll(new HashSet<>(desired.standby()));
             } else {
                 // The kernel has refused a change, so any old route may still exist in place of the desired one.

@@ -48,7 +48,10 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.DEAD, DeadHost::parse);
     }
 
-    /** Reads the file {@code nodes}: the mesh's other hosts that are not ephemeral, including unreachable ones. */
+    /**
+     * Reads the file {@code nodes}: the mesh's other hosts, including unreachable ones, except those that are
+     * configured as short-lived (the setting {@code ephemeral}).
+     */
     public static ListFile<KnownNode> nodes(StateDirectory state) {
         return new ListFile<>(state, StateFile.NODES, KnownNode::parse);
     }
@@ -82,7 +85,7 @@ public final class ListFile<T> {
 
     /**
      * Reads the file {@code forgotten}: the latest {@code onlink forget} commands, each with the unreachable hosts that
-     * the mesh should no longer wait for.
+     * it has declared permanently gone, so that they no longer reserve subnets or block a change of the mesh key.
      */
     public static ListFile<Forgetting> forgotten(StateDirectory state) {
         return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);

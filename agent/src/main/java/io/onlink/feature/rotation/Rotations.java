@@ -33,7 +33,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** This subsystem connects key rotation and the removal of hosts to the agent. It has a thread of its own. */
+/**
+ * This subsystem runs the commands that change the mesh key (a secret that members share) or remove hosts, and carries
+ * out such requests from other members. It does both on a thread of its own.
+ */
 public final class Rotations implements Subsystem, RotationIo, Recipient.Listener {
     /** The wall clock is used only for the times that commands such as {@code onlink key list} display. */
     private static final InstantSource CLOCK = InstantSource.system();
@@ -183,8 +186,8 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     }
 
     /**
-     * Deletes the stored names of the vanished hosts that {@code onlink forget} has told the members to stop waiting
-     * for. Called when this host leaves the mesh, because it may join another mesh next.
+     * Stops the worker thread and clears the stored list of hosts that {@code onlink forget} has declared permanently
+     * gone. Called when this host leaves the mesh, because it may join another mesh next.
      */
     @Override
     public void leave(boolean clean) {

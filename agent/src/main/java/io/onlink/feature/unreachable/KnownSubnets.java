@@ -39,9 +39,10 @@ public final class KnownSubnets {
     private final int maxLost;
 
     /**
-     * This map has the peer that last owned each subnet. A subnet gets no route of type "unreachable" once its owner
-     * advertises only other subnets. LANs behind peers are left out so that this rule does not apply to them: a peer
-     * that stops advertising a LAN may only have lost its link to that LAN.
+     * This map has the peer that last owned each subnet. A subnet that is no longer routed to a peer normally keeps a
+     * route of type "unreachable", but is forgotten and loses that route once its owner advertises only other subnets.
+     * LANs behind peers are not in this map and so keep that route, because a peer that stops advertising a LAN may
+     * only have lost its link to that LAN.
      */
     private final Map<Prefix, NodeName> owners = new HashMap<>();
 
@@ -63,8 +64,9 @@ public final class KnownSubnets {
     }
 
     /**
-     * Updates the remembered subnets from the present peers. A subnet is forgotten if its peer advertises other subnets
-     * now, or if a route of type "unreachable" to it would block a network or address that is in use.
+     * Adds the subnets of the peers in {@code view} to the subnets that this object remembers as candidates for routes
+     * of type "unreachable". A subnet that is no longer routed to a peer is forgotten if its owner now advertises only
+     * other subnets, or if an "unreachable" route to it would block a network or address that is in use.
      *
      * @param networks this host's own subnets and connected networks
      * @param underlay addresses that must stay reachable without the mesh
@@ -112,7 +114,7 @@ public final class KnownSubnets {
         owners.keySet().removeIf(subnet -> !routed.contains(subnet) && !lost.contains(subnet));
     }
 
-    /** Records which peer owned a subnet that was read from the state file after the agent's restart. */
+    /** Records that, according to the files in the state directory, {@code owner} last owned {@code subnet}. */
     void wasOf(Prefix subnet, NodeName owner) {
         owners.put(subnet, owner);
     }

@@ -49,9 +49,9 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>With the setting {@code overlay-unreachable}, the mesh's whole address range (the overlay) gets such a route.
  *   <li>Each LAN that this host has routed through a peer gets such a route.
- *   <li>So do the subnets of peers that are present, or lost but expected back, unless the overlay's route covers them.
- *       The route is added in advance, because the tunnel may go down while no agent runs.
- *   <li>With {@code encrypt: require}, so do the subnets of all present and former peers.
+ *   <li>So do the subnets of peers that this host routes to or expects to return, unless the overlay's route covers
+ *       them. The route is added while the tunnel still works, because the tunnel may go down while no agent runs.
+ *   <li>With {@code encrypt: require}, so do the subnets of all peers that this host routes to or has routed to.
  * </ul>
  *
  * <p>Only the thread of the agent's main loop uses this class, but any thread may call {@link #describe}.
@@ -74,8 +74,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private final LostLans lostLans = new LostLans();
 
     /**
-     * This map has the prefixes of the mesh's address range that get no route of type "unreachable", each with the
-     * reason as text.
+     * The setting {@code overlay-unreachable} gives each prefix of the mesh's address range a route of type
+     * "unreachable", unless the prefix contains an address that must stay reachable without the mesh. This map has the
+     * prefixes that contain such an address, each with an explanation for the user.
      */
     private final Map<Prefix, String> exempt = new ConcurrentSkipListMap<>();
 
@@ -145,9 +146,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     /**
      * If {@code onlink forget} removed one of {@code hosts}, stops keeping a route of type "unreachable" for each
-     * remembered subnet that has no recorded owner, is no longer routed to a peer, and lies in the mesh's address
-     * range. The owner does not matter, because that command applies to all hosts that have disappeared. With
-     * {@code encrypt: require}, this method does nothing.
+     * former peer's subnet that has no recorded owner and lies in the mesh's address range. Such a subnet cannot be
+     * matched to one of {@code hosts}, but need not be, because that command applies to all hosts that have
+     * disappeared. With {@code encrypt: require}, this method does nothing.
      */
     @Override
     public void departed(Map<NodeName, Departure> hosts) {
@@ -208,9 +209,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             return Set.of();
         }
         // A prefix of the mesh's address range gets no "unreachable" route if it contains a name server or a seed
-        // (bootstrap peer) found by DNS. These addresses are added only after the "unreachable" routes for peers'
-        // subnets are chosen, and so cannot remove those routes: a name server in a peer's subnet is reached through
-        // the mesh, and DNS answers are not trusted.
+        // (bootstrap peer) found by DNS. These addresses enter the map "underlay" only here, after desired() has passed
+        // its keys to KnownSubnets.update(). A peer's subnet that contains one must still get its "unreachable" route:
+        // a name server in a peer's subnet is reached through the mesh, and DNS answers are not trusted.
         resolvedSeeds.get().forEach(address -> underlay.putIfAbsent(address, "seed"));
         nameServers.get().forEach(address -> underlay.putIfAbsent(address, "name server"));
         return config.overlay().stream()

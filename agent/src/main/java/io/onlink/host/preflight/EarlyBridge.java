@@ -42,10 +42,10 @@ public final class EarlyBridge {
             if (linux.index(bridge).isPresent()) {
                 return bridge + " exists";
             }
-            // If an earlier agent run did not create the bridge, a network manager such as systemd-networkd probably
-            // did, and might not configure a link that Onlink creates first. So the bridge is then not created here,
-            // unless it has the recommended name and Onlink's files tell the managers to leave it alone
-            // (usualIsHidden).
+            // If earlier agents ran without creating the configured bridge, a network manager such as systemd-networkd
+            // probably creates it at each boot, and might not configure it if it already exists. So this method leaves
+            // the creation to that manager, unless the bridge has the recommended name (mybr0) and the configuration
+            // files that Onlink installs for network managers tell them to ignore that name (usualIsHidden).
             boolean isOurs =
                     usualIsHidden && bridge.equals(Setting.BRIDGE.recommended().orElseThrow());
             if (!isOurs && OriginalState.hasFound(config.stateDir(), bridge)) {

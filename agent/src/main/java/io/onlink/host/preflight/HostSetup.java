@@ -93,7 +93,8 @@ public final class HostSetup {
 
     /**
      * This flag is true if the agent has yet to create or recreate its tunnel with this host's underlay address as the
-     * local endpoint. A {@link #duplicate} link is then excluded (must not exist), or the kernel refuses the tunnel.
+     * local endpoint. The kernel refuses that while another ipip link ({@link #duplicate}) has the same local endpoint,
+     * so if this flag is true and the other link cannot be deleted, the agent fails to start.
      */
     private boolean excluded;
 

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * In these tests, a node that has an advertisement (a host's name, address and subnets) asks the agent at the
- * advertised address to confirm that the advertisement is its own.
+ * In these tests, a node has received another host's advertisement (name, address and subnets). The node asks the agent
+ * at the advertised address to confirm that this agent issued the advertisement.
  */
 class ConfirmationsTest {
     private final int port = Node.freePort();
@@ -70,9 +70,9 @@ class ConfirmationsTest {
             await().until(() -> one.names().size() == 2);
 
             // Each of the next three calls checks whether a new advertisement (a host's name, address and subnets) may
-            // replace the one in the variable "two", and each check must fail. The first new advertisement differs from
-            // what its agent advertises, the second names an agent process (boot id) that does not exist, and the third
-            // is from another host while the owner of "two" still answers.
+            // replace "two", which the node "second" advertises. Each check must fail. The first new advertisement is
+            // an altered copy that "second" never sent, the second names an agent process (boot id) that does not
+            // exist, and the third is from the node "third" while "second" still answers.
             one.membership.confirm(second.self.ranked(9, 9), two);
             one.membership.confirm(Node.claim(2, 77, 9, port), two);
             one.membership.confirm(third.self, two);

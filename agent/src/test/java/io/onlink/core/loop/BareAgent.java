@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BareAgent {
     /**
-     * This is a real agent's default hold time: how long it keeps the routes to a peer whose agent is silent and whose
-     * host answers only outside the tunnel.
+     * This is a real agent's default hold time: how long it keeps the routes to a peer whose agent no longer answers in
+     * gossip and whose host answers probes only outside the tunnel.
      */
     public static final Duration HOLD = Duration.ofSeconds(60);
 
@@ -228,7 +228,10 @@ public final class BareAgent {
         return report == null ? 0 : report.status().viewHash().getAsLong();
     }
 
-    /** Returns the number of silent peers to which the agent keeps its routes because its own host may be isolated. */
+    /**
+     * Returns the number of peers that no longer answer in gossip, but to which the agent keeps its routes because its
+     * own host may be cut off from the network.
+     */
     public int guarded() {
         PassReport report = last;
         return report == null ? 0 : report.status().guarded();

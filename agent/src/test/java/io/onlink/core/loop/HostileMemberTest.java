@@ -377,9 +377,9 @@ class HostileMemberTest {
         assertThat(a.storedPeers).last().isEqualTo(List.of());
         hear(ofB(B, 3, 0));
         assertThat(routes()).isEmpty();
-        // The hostile member m uses its own key to sign an advertisement with the name of the removed host b. If hosts
-        // sign their advertisements, m can use that name unless the mesh also requires grants (certificates from the
-        // mesh's authority).
+        // The hostile member m uses its own key to sign an advertisement with the name of the removed host b. It must
+        // get routes only with NODE_KEYS, where m's key shows that the advertisement is not from b, and no grant (a
+        // certificate from the mesh's authority) is needed to use a name.
         hear(ofM(B));
         assertThat(routes().isEmpty()).isEqualTo(kind != Mesh.NODE_KEYS);
     }

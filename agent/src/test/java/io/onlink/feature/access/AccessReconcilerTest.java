@@ -89,8 +89,9 @@ class AccessReconcilerTest {
         Namespace.inside(() -> {
             try (AccessReconciler access = running(WEB);
                     Outside outside = new Outside("mesh0")) {
-                // A reconciliation (pass) skips its work only if its Plan has the same peers as the previous Plan.
-                // Separately built Plans have unequal peers, so this test derives every Plan from this one.
+                // A reconciliation (pass) skips its work only if Plan.peers() equals that of the previous Plan. Each
+                // call of plan() creates new SharedIpip objects, which make those lists unequal, so all Plans derive
+                // from this one.
                 Plan clean = plan(List.of(WEB));
                 pass(access, clean);
                 pass(access, clean.keeping(List.of(route(leftover, GUEST))));

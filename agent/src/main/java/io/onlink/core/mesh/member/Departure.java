@@ -19,9 +19,9 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
         /** The host does not answer liveness probes, and this host does not consider itself isolated. */
         NO_ANSWER,
         /**
-         * The routes were removed because, for longer than the setting {@code hold}, the host's agent was not heard and
-         * the host answered probes only on the underlay or could not be probed. If so configured, this time limit also
-         * applies while the host's kernel answers probes through the tunnel.
+         * For longer than the setting {@code hold}, gossip did not hear the peer's agent, and the peer answered probes
+         * only on the underlay or could not be probed. If {@code hold} is set explicitly, this time limit also applies
+         * while the peer's kernel answers probes through the tunnel.
          */
         EXPIRED,
         /** Another, live host now has the departed host's node IP. */

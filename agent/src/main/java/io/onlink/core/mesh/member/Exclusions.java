@@ -35,7 +35,10 @@ public final class Exclusions {
     private boolean news;
     private volatile List<Advertisement> heard = List.of();
 
-    /** Starts with the {@code stored} removals. {@code store} saves each new list of removals, and must not block. */
+    /**
+     * Starts with {@code stored}, the saved list of hosts that an operator has removed from the mesh. {@code store}
+     * saves each new version of that list, and must not block.
+     */
     public Exclusions(List<Removal> stored, Consumer<List<Removal>> store) {
         this.store = store;
         use(stored);

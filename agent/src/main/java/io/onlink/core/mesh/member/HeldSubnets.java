@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * This class decides which subnets to announce to a host that is choosing its subnet. They are subnets that gossip does
- * not show: the subnets of peers whose agents gossip no longer hears, the subnets reserved for unreachable hosts, and
- * the subnets that the choosing host had before.
+ * This class decides which subnets' owners this agent reports to a host that is choosing its subnet. It covers subnets
+ * that their owners do not advertise now: the subnets of peers whose agents gossip no longer hears, the subnets
+ * reserved for unreachable hosts, and the subnets that the choosing host had before.
  */
 public final class HeldSubnets {
     private final Supplier<ReservedSubnets> reserved;
@@ -44,9 +44,9 @@ public final class HeldSubnets {
     }
 
     /**
-     * Handles a peer's advertisement without subnets ({@code now}). If the advertisement {@code before} named a subnet
-     * that the peer wanted and {@code now} names none, the peer has found no free subnet. If its version also does not
-     * know that subnets are reserved for unreachable hosts, this agent lets it take such a subnet from now on.
+     * Handles the advertisement {@code now} of a peer that owns no subnet. If the peer asked for a subnet in {@code
+     * before} and asks for none in {@code now}, it has found no free subnet. If the peer's Onlink release also predates
+     * the reservation of subnets for unreachable hosts, this agent lets the peer take a reserved subnet.
      */
     void claimsNothing(Advertisement before, Advertisement now) {
         if (!now.features().contains(Feature.KNOWS_RESERVATIONS)
@@ -61,11 +61,12 @@ public final class HeldSubnets {
     }
 
     /**
-     * Returns the taken or reserved subnets that this agent must announce to hosts that are choosing a subnet.
+     * Returns the pairs of subnet and owner that this agent must gossip, so that a host that is choosing a subnet
+     * avoids the subnets of other hosts and can take its own previous subnet again.
      *
      * @param silent the owners of subnets that gossip does not show: peers whose agents are not heard, and hosts whose
      *     choice of a subnet this agent has acknowledged
-     * @param told the subnets that this agent announces already
+     * @param told the pairs of subnet and owner that this agent gossips already
      */
     public List<Held> toTell(Supplier<Stream<Advertisement>> alive, Supplier<Stream<Peer>> silent, List<Held> told) {
         List<Held> held = new ArrayList<>();
@@ -85,8 +86,8 @@ public final class HeldSubnets {
                             .filter(node.reservations()::wants)
                             .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
             if (onlyReserved.addAll(inTheWay(node, expected))) {
-                // A host that is refused a subnet tries higher addresses next. So this agent also announces as taken
-                // the higher subnets that are reserved for their previous owners, such as unreachable hosts.
+                // A host that is refused a subnet tries higher addresses next. So this agent also tells that host which
+                // higher subnets are reserved, and for whom.
                 expected.stream()
                         .filter(one -> one.subnet().compareTo(wanted) > 0)
                         .sorted(Comparator.comparing(Held::subnet))
@@ -94,7 +95,7 @@ public final class HeldSubnets {
                         .forEach(ahead::add);
             }
         }
-        // This agent need not start to announce a subnet that another member announces already.
+        // This agent need not start to report who owns a subnet if another member reports the same already.
         return Stream.of(held, onlyReserved, ahead)
                 .flatMap(List::stream)
                 .filter(one -> told.contains(one)

@@ -27,8 +27,8 @@ final class HostRecord {
     long boot;
 
     /**
-     * This number sorts hosts by when the routes to them were removed. It is also renewed when the host's subnets are
-     * reserved for its return, or when the host is unreachable and ceases to be expected back.
+     * This number sorts hosts. A host gets the next higher number, and so moves to the end, when the routes to it are
+     * removed, when its subnets are reserved for its return, or when it is unreachable and ceases to be expected back.
      */
     long lossNumber;
 
@@ -39,8 +39,8 @@ final class HostRecord {
     List<Prefix> reserved = List.of();
 
     /**
-     * Monitoring lists this address and time for {@link DeadHost#LISTED} after the routes to the host were removed
-     * because it stopped answering. It is null if there is no such outage to report.
+     * This field describes the host's outage if the routes to the host were removed because it stopped answering.
+     * Monitoring lists the outage for one hour ({@link DeadHost#LISTED}). Null means no outage to report.
      */
     @Nullable
     DeadHost death;
@@ -49,8 +49,9 @@ final class HostRecord {
     boolean saidToHaveLeft;
 
     /**
-     * For a host that is not expected to return, this is when it was lost, in seconds since 1970. It is 0 if the host
-     * has left the mesh or was removed, or if the mesh key has changed since.
+     * For a host that is not expected to return, this is when the routes to it were removed or it ceased to be
+     * expected, in seconds since 1970. Such a host may still have the mesh key. The value is 0 if the host has left the
+     * mesh or was removed, or if the mesh key has changed since.
      */
     long lostAt;
 

@@ -64,7 +64,7 @@ public final class HostRegister {
     /** Records are kept for at most this many former members of the mesh. Beyond that, the oldest is deleted. */
     public static final int MAX_FORMER = 1024;
 
-    /** {@link #reserved()} returns only the newest this many subnets that are kept free for their owners' return. */
+    /** {@link #reserved()} returns at most this many subnets, preferring those of the most recently lost hosts. */
     private static final int MAX_RESERVED = 2 * PeerView.MAX_MEMBERS;
 
     /** The register reports the changes that belong in {@code onlink history} to this listener. */
@@ -115,8 +115,8 @@ public final class HostRegister {
     }
 
     /**
-     * Sets this host's own advertisement when the agent starts to manage routes. From then on, no record has this
-     * host's name.
+     * Sets this host's own advertisement when the agent starts to manage routes. The register deletes any peer record
+     * with this host's name, and adds none from then on.
      */
     public synchronized void startAs(Advertisement claim) {
         self = claim;
@@ -125,10 +125,9 @@ public final class HostRegister {
     }
 
     /**
-     * Notes that this host routes to the peer that advertises {@code claim}. Unless it is configured as short-lived,
-     * the peer then stays a mesh member even while unreachable. If an operator has revoked this for the peer with
-     * {@code onlink forget}, it applies again only when {@code heard} is true: gossip reports the peer's agent as
-     * running.
+     * Notes that this host routes to the peer that advertises {@code claim}. A peer that is not configured as
+     * short-lived then stays a mesh member even while unreachable. After {@code onlink forget}, the peer regains that
+     * lasting membership only when {@code heard} is true, which means that gossip reports its agent as running.
      */
     synchronized void routed(Advertisement claim, boolean heard) {
         if (self != null && claim.name().equals(self.name())) {
@@ -281,7 +280,7 @@ public final class HostRegister {
         store();
     }
 
-    /** Stops expecting a host to return. If this host has no routes to it, {@link #takeEnded} will report it. */
+    /** Stops expecting {@code host} back. If it was expected and not routed to, {@link #takeEnded} will return it. */
     private void end(HostRecord host, Cause cause, long lostAt) {
         if (host.isGone()) {
             ended.put(host.node.name(), cause);
@@ -350,7 +349,8 @@ public final class HostRegister {
             if (ofLasting.contains(host.node.nodeIp())) {
                 end(host, Cause.REPLACED, seconds());
             } else if (host.death != null && inUse.contains(host.death.nodeIp())) {
-                // Another host has the dead host's address now, and Prometheus would scrape it under the dead name.
+                // Stop listing the dead host as a Prometheus target: another host has its address now, and that host's
+                // metrics would be stored under the dead host's name.
                 host.death = null;
             }
         }
@@ -411,8 +411,8 @@ public final class HostRegister {
         List<HostRecord> former = byLoss(HostRecord::isFormer);
         former.subList(0, Math.max(0, former.size() - MAX_FORMER)).forEach(host -> records.remove(host.node.name()));
         deaths = listed(gone.stream().map(host -> host.death).filter(Objects::nonNull));
-        // The members are written in the order in which they joined, so that a host's death does not change the long
-        // file that lists them.
+        // Dead hosts remain members. The members are written in the order in which they joined, not sorted by time of
+        // loss, so that a host's death does not reorder the long member file and force a rewrite.
         files.nodes()
                 .keep()
                 .accept(all().filter(host -> host.expected)

@@ -56,7 +56,8 @@ public final class MemberTable {
      * @param hold how long the routes stay if the peer's host answers probes on the underlay only
      * @param holdLimitsTunnel whether {@code hold} also applies to a host that answers through the tunnel
      * @param keepWhenIsolated whether the routes stay while this host hears no peer at all
-     * @param credible whether the mesh's rules accept an advertisement
+     * @param credible tests whether an advertisement has a usable underlay address, valid counters and, if required, a
+     *     signed permission to join. An advertisement that fails does not count as hearing its sender
      */
     public record Policy(
             Duration hold, boolean holdLimitsTunnel, boolean keepWhenIsolated, Predicate<Advertisement> credible) {}
@@ -284,7 +285,7 @@ public final class MemberTable {
     /**
      * Applies the result of a liveness probe of a peer's host, unless the peer's agent has restarted since the probe.
      *
-     * @return whether a route or the status may have to change
+     * @return whether a route or the output of {@code onlink status} may have to change
      */
     public boolean answered(NodeName name, long boot, Reachability answer, long now) {
         PeerRecord record = records.get(name);
@@ -294,8 +295,8 @@ public final class MemberTable {
         if (record instanceof Silent peer && peer.askedAt.isPresent()) {
             return answeredWhileSilent(peer, answer, now);
         }
-        // A lost peer's answer counts only after departures() has reported the loss, so that the routes to the peer
-        // have been removed first.
+        // Probe results for a peer that is losing its routes are ignored until departures() has reported that peer, so
+        // that the routes are removed before a successful probe can restore them.
         if (record instanceof Absent peer && !departures.containsKey(name)) {
             return answeredWhileAbsent(peer, answer, now);
         }
@@ -547,8 +548,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns whether this host keeps its routes while it hears no peer. If all peers are configured as short-lived
-     * (ephemeral), their silence is no sign that this host is isolated, because an autoscaler may end them all at once.
+     * Returns whether this host, when no peer answers, assumes that it is cut off and keeps its routes. The result is
+     * false if all peers are configured as short-lived (ephemeral), because an autoscaler may end them all at once.
      */
     private boolean keepsRoutesAlone() {
         return policy.keepWhenIsolated()
@@ -623,7 +624,7 @@ public final class MemberTable {
         return records.size() - absent.size();
     }
 
-    /** Returns the node IPs of lost peers that now belong to another peer, which this host routes to. */
+    /** Returns the underlay addresses that both a peer without routes and a peer with routes have advertised. */
     private Set<Ipv4> takenNodeIps() {
         Set<Ipv4> ofAbsent = absent.peers().map(peer -> peer.claim.nodeIp()).collect(Collectors.toSet());
         return routed().map(peer -> peer.claim.nodeIp())
@@ -694,8 +695,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns the lost peers that need a route so that they can be probed through the tunnel. Each result lists only
-     * the peer's own tunnel addresses in place of its subnets.
+     * Among the peers whose routes were removed because they stopped answering, returns those that need a route for
+     * probes through the tunnel. Each result lists only the peer's tunnel addresses in place of its subnets.
      */
     public List<Peer> absentAddresses() {
         return absent.peers()

@@ -34,13 +34,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>claim</em> here is an advertisement, in which a host states its name, node IP and subnets. It is
  * <em>known</em> if the member table already has it. To get a <em>confirmation</em> of a claim, this agent sends random
  * numbers to the claim's node IP. The advertising agent must return them. If the claim would replace a known claim with
- * the same name or node IP, the agent process that sent the known claim must not answer.
+ * the same name or node IP, the agent process that sent the known claim is asked too, and the confirmation fails if
+ * that process answers with a claim other than the new one.
  *
  * <p>Only the thread that updates the kernel's routes uses this class. Times are nanoseconds of a monotonic clock.
  */
 public final class NodeKeyCheck {
     /**
-     * A host is asked again at this interval to confirm that an advertisement is its own, which takes a second or more.
+     * This agent repeats its request that a host confirm an advertisement as its own at this interval. The interval
+     * leaves time for the previous request, which needs at least a second to succeed.
      */
     static final Duration RETRY = Duration.ofSeconds(2);
 
@@ -187,8 +189,9 @@ public final class NodeKeyCheck {
         final List<Advertisement> winners = new ArrayList<>();
 
         /**
-         * These accepted advertisements each have a competitor with the same host name in {@link #alive}.
-         * {@link #filter} must return both, so that the member table can compare them and keep the accepted one.
+         * The member table already uses these advertisements, but {@link #alive} has another one with the same host
+         * name for each. {@link #filter} must return both, so that the table's rules for duplicates pick the one in
+         * use.
          */
         final Set<Advertisement> preferred = new HashSet<>();
 
@@ -294,8 +297,8 @@ public final class NodeKeyCheck {
                 return true;
             }
             if (isEarlierRun(claim, known)) {
-                // The advertisement is from an earlier run of the host's agent. The later run's advertisement wins, but
-                // this one is needed if the later run leaves the mesh.
+                // The advertisement is from an earlier run of the host's agent. It goes to the member table too, which
+                // routes by the later run's advertisement, but falls back to this one if the later run leaves the mesh.
                 if (isHeard(known)) {
                     preferred.add(known);
                 }
@@ -355,8 +358,9 @@ public final class NodeKeyCheck {
             if (isHeard(known)
                     && claim.boot() != known.boot()
                     && !known.subnets().isEmpty()) {
-                // The new advertisement is passed on without subnets and with the lowest priority in conflicts. So the
-                // accepted one keeps the host name, and the new one is reported as a duplicate name.
+                // The member table gets the new advertisement without subnets and with the lowest priority in
+                // conflicts. So the known advertisement keeps the host name, and the new one is reported as a duplicate
+                // name.
                 alive.add(claim.withoutRights());
                 preferred.add(known);
             } else if (claim.key().equals(known.key()) && isSigned(claim)) {

@@ -80,7 +80,10 @@ abstract sealed class PeerRecord {
          */
         Silence silence = Silence.ASKED;
 
-        /** The peer's host was last known to answer at this time. */
+        /**
+         * The peer's host last answered a tunnel or underlay probe at this time; initially, this record's creation
+         * time.
+         */
         long answeredAt;
 
         /** The pending liveness probe was sent at this time. It is empty if no probe awaits a result. */
@@ -137,7 +140,8 @@ abstract sealed class PeerRecord {
 
         /**
          * Returns whether this peer loses to a live host that claims the same subnets. That is so if the peer's routes
-         * were removed for a while, or if its agent has not answered for the time {@code hold}.
+         * were removed and then restored since gossip last heard its agent, or if gossip has not heard that agent for
+         * the time {@code hold}.
          */
         boolean ranksLast(Duration hold, long now) {
             return wasAbsent || now - silentSince >= hold.toNanos();

@@ -22,8 +22,8 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
     static final int MAX_ASKED = 100;
 
     /**
-     * This maximum replaces {@link #MAX_ASKED} for peers whose routes were removed, and for unresponsive peers while no
-     * other host answers this host.
+     * At most this many hosts are probed per {@link #ROUND} among the peers whose routes were removed. The same limit
+     * applies to unresponsive peers that still have routes, while no other host answers this host.
      */
     static final int MAX_ASKED_ALONE = 3;
 

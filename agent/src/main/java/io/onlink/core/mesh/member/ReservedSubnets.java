@@ -27,7 +27,7 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
             return new Reserved(new NodeName(words[0]), Ipv4.parse(words[1]), Prefix.parse(words[2]));
         }
 
-        /** Returns the reservation's line in the state file. */
+        /** Returns {@code OWNER NODE_IP SUBNET}, a line of the file {@code reserved} in the state directory. */
         @Override
         public String toString() {
             return owner + " " + nodeIp + " " + subnet;

@@ -50,8 +50,8 @@ public final class Coordinator {
     private final RandomGenerator random;
 
     /**
-     * This set has the boot ids (ids of agent runs) of the removed hosts that this agent need not notify of their
-     * removal any more. It has either notified them, or skipped them at random so that only a few members do so.
+     * This set has the boot ids (ids of agent runs) of the removed hosts that this agent has notified of their removal
+     * or has skipped. It skips hosts at random so that only a few members notify each host.
      */
     private Set<Long> told = Set.of();
 
@@ -114,9 +114,9 @@ public final class Coordinator {
     }
 
     /**
-     * Rotates the mesh key by the plan that an earlier command has left in {@code planned}, and reports to {@code out}.
-     * {@code approval} is a signature by the mesh's authority (a key that must approve such changes), or "-" if there
-     * is no signature.
+     * Sends a new mesh key to the hosts that {@link #plan} or {@link #remove} has selected and stored in
+     * {@code planned}, makes them use it, and reports to {@code out}. {@code approval} is a signature by the mesh's
+     * authority (a key that must approve such changes), or "-" if there is no signature.
      */
     public void rotate(Transcript planned, String approval, Transcript out) {
         planned.takePlan()
@@ -237,8 +237,8 @@ public final class Coordinator {
     }
 
     /**
-     * Tells all members to remove a host whose grant (its signed permission to join) the mesh's authority has revoked.
-     * Afterwards, {@link #remove} accepts that host's name, even if this agent has never seen the host.
+     * Tells all members to remove a host whose grant (its signed permission to join) was revoked with the key that
+     * signs grants. Afterwards, {@link #remove} accepts that host's name, even if this agent has never seen the host.
      */
     public void revoke(Removal removal, Transcript out) {
         if (removal.node().name().equals(parts.self.name())) {

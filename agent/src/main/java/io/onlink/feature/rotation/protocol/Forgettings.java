@@ -13,7 +13,10 @@ import java.util.function.Consumer;
  * member that was offline gets these lists when it returns, so that it does not reintroduce the dropped hosts.
  */
 public final class Forgettings {
-    /** At most this many {@code forget} commands are kept, and passed to a host that joins or returns. */
+    /**
+     * Each run of {@code onlink forget} yields a list of hosts that are permanently gone. At most this many such lists
+     * are stored, and sent to a host that joins or returns.
+     */
     static final int MAX_RUNS = 64;
 
     /**

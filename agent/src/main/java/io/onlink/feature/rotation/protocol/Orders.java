@@ -182,8 +182,9 @@ public final class Orders {
         }
 
         /**
-         * Stores a host's reply to a request from {@link #send}. A reply can name hosts to which the request may not
-         * have been sent. To save memory, the stored reply keeps only the names that no earlier reply had.
+         * Stores a host's reply to a request from {@link #send}. A reply lists hosts that its sender knows and that
+         * this host possibly overlooked when it chose the request's receivers. To save memory, the stored reply keeps
+         * only the host names that no earlier reply had.
          */
         void take(Host sender, Receipt receipt) {
             open.remove(sender.name());

@@ -319,7 +319,10 @@ class MemberTableTest {
         assertThat(peers.left()).isOne();
     }
 
-    /** Host b's agent is killed, restarted and told to leave before gossip declares the killed process dead. */
+    /**
+     * Host b's agent is killed, restarted and told to leave before gossip declares the killed process dead. The leave
+     * must also apply to the killed process, so that b does not remain a peer.
+     */
     @Test
     void leaveCountsForTheRunBeforeIt() {
         Advertisement second = run(B, 99, 2, "172.16.165.244");

@@ -26,8 +26,9 @@ public final class Registers {
     }
 
     /**
-     * Records {@code peers} as the only hosts that this host routes to. The peers named in {@code silent} are recorded
-     * as not heard in gossip. All other peers in {@code register} are recorded as lost because they did not answer.
+     * Records {@code peers} as the only hosts that this host routes to, and those of them named in {@code silent} as
+     * not heard in gossip. For each peer that is in {@code register} but not in {@code peers}, records that its routes
+     * were removed because it did not answer probes.
      */
     public static void pass(HostRegister register, Collection<Advertisement> peers, Set<NodeName> silent) {
         List<NodeName> names = peers.stream().map(Advertisement::name).toList();
