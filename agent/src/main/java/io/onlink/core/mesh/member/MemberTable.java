@@ -460,7 +460,7 @@ public final class MemberTable {
 
     /**
      * Drops a peer whose Kubernetes Node was deleted, and returns true. Does nothing and returns false if the peer is
-     * unknown, is currently heard in gossip, or is routed to with a different agent process than {@code run} names.
+     * unknown, is currently heard in gossip, or has restarted its agent since the advertisement {@code run}.
      */
     public boolean deleted(Advertisement run, long now) {
         PeerRecord peer = records.get(run.name());
