@@ -66,7 +66,7 @@ final class Advertiser {
     /**
      * Returns whether this host may not know all members yet, and so must not agree to the subnet that a new host has
      * chosen. Agents get the member list from the seeds, the hosts that they are configured to contact first. A mesh's
-     * only seed has nobody to ask after a restart, so it waits a while for the members to contact it.
+     * only seed has no other seed to ask after a restart, so it waits a while for the members to contact it.
      */
     private boolean awaitsMembers(long now) {
         return !context.newMesh

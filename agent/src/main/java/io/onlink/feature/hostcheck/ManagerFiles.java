@@ -132,7 +132,7 @@ public final class ManagerFiles {
     private static Optional<Path> firstMatch(String link, Path root) {
         for (Path file : find(root, "systemd/network", "*.network")) {
             List<String> lines = lines(file);
-            // Of the [Match] section, only Name= is evaluated. A file with further conditions is skipped unless it sets
+            // This method evaluates only Name= in [Match]. A file with further conditions is skipped unless it sets
             // Unmanaged=yes, because such conditions mostly select links that are not Onlink's, such as wireless links.
             boolean onlyNames = lines.stream().allMatch(line -> !line.startsWith("Match.") || isName(line));
             if (!lines.isEmpty() && matches(lines, link) && (onlyNames || unmanages(lines))) {
