@@ -63,8 +63,9 @@ public final class ListFile<T> {
 
     /** Reads the four files about other hosts: {@code nodes}, {@code former}, {@code reserved} and {@code dead}. */
     public static RegisterFiles hosts(StateDirectory state) {
+        ListFile<KnownNode> nodes = nodes(state);
         return new RegisterFiles(
-                nodes(state).stored(),
+                new Stored<>(nodes.last, nodes::keepDeletionsNow),
                 former(state).stored(),
                 reserved(state).stored(),
                 dead(state).stored());
@@ -124,6 +125,19 @@ public final class ListFile<T> {
     public void keepNow(List<T> list) {
         keep(list);
         state.hurry(file);
+    }
+
+    /**
+     * Writes this list at once if an entry is deleted or changed, and otherwise soon. {@code onlink invite} reads the
+     * file {@code nodes}, and must not refuse the address of a host that has just left.
+     */
+    private void keepDeletionsNow(List<T> list) {
+        boolean onlyGrows =
+                list.size() >= last.size() && list.subList(0, last.size()).equals(last);
+        keep(list);
+        if (!onlyGrows) {
+            state.hurry(file);
+        }
     }
 
     /**
