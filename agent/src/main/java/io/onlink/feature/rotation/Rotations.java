@@ -159,10 +159,12 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     public void removed(Removal removal, NodeName by) {
         boolean own = removal.covers(self.host().node());
         String name = removal.node().name().text();
+        // A replacement has the name of the removed host, and hears of the removal when it joins.
+        String other = removal.node().name().equals(self.host().name()) ? "an earlier host called " + name : name;
         history.addAndLog(
                 HistoryEvent.What.REMOVED,
                 name,
-                (own ? "this host" : name) + " is removed from the mesh, says " + by,
+                (own ? "this host" : other) + " is removed from the mesh, says " + by,
                 Map.of("by", by.text()));
         (own ? loop.leave : loop.passSoon).run();
     }

@@ -241,7 +241,7 @@ public final class Coordinator {
      * signs grants. Afterwards, {@link #remove} accepts that host's name, even if this agent has never seen the host.
      */
     public void revoke(Removal removal, Transcript out) {
-        if (removal.node().name().equals(parts.self.name())) {
+        if (removal.covers(parts.self.host().node())) {
             var unused = target(parts.self.name(), out);
             return;
         }
