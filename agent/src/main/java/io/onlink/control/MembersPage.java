@@ -146,7 +146,7 @@ final class MembersPage {
                     "unknown",
                     survey.off(),
                     "require may cut off hosts that are off: " + Problem.some(survey.off()) + "; start them and run "
-                            + PREFER + " there, or run 'onlink forget'");
+                            + PREFER + " there, or forget them as 'onlink status' advises");
         }
         // One end of a pair is enough to judge it.
         List<String> unknown = names(survey, host -> host.report().isEmpty());

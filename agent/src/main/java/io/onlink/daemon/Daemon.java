@@ -35,6 +35,7 @@ import io.onlink.core.state.StateDirectory;
 import io.onlink.daemon.RunControl.End;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.Subsystems;
+import io.onlink.feature.address.GrantAdvice;
 import io.onlink.feature.address.GrantReport;
 import io.onlink.feature.address.NatHosts;
 import io.onlink.feature.kubernetes.Cluster;
@@ -326,7 +327,12 @@ public final class Daemon {
         sockets.adviseBy(subsystems.add(new NatHosts(self, given.tunnel(), driver, history))::advise);
         subsystems.add(new SizeReport(driver::isFull, history));
         boolean hasAuthority = startup.grants().authority().isPresent();
-        Roster roster = subsystems.add(new Roster(self, startup.register(), hasAuthority, !given.kubernetes()));
+        Roster roster = subsystems.add(new Roster(
+                self,
+                startup.register(),
+                hasAuthority,
+                () -> GrantAdvice.hasAuthorityHere(given),
+                !given.kubernetes()));
         subsystems.add(rotations(startup, self));
         subsystems.add(new MeshApi(
                 api::status,

@@ -32,8 +32,8 @@ import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.state.StoredKeys;
-import io.onlink.core.status.Problem;
 import io.onlink.feature.address.AutoSubnet;
+import io.onlink.feature.address.GrantAdvice;
 import io.onlink.feature.address.PublicAddress;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.kubernetes.ServiceAccount;
@@ -118,8 +118,10 @@ public record Startup(
         Ipv4 nodeIp = host.nodeIp(memory.seeds());
         NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(disk, config.nodeName());
         GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
+        GrantAdvice advice = GrantAdvice.of(config, nodeIp);
         Exclusions exclusions = exclusions(
                 disk,
+                advice,
                 new KnownNode(
                         new NodeName(config.nodeName()),
                         nodeIp,
@@ -151,6 +153,7 @@ public record Startup(
                         config,
                         memory.seeds(),
                         publicAddress.advertised().orElse(nodeIp),
+                        config.authority().isPresent() ? Optional.of(advice.reconnection()) : Optional.empty(),
                         memory.facts(),
                         new SeedReport.Surroundings(
                                 place -> !keys.usesRetiredKey(place.ip()) && SeedReport.accepts(place),
@@ -181,13 +184,13 @@ public record Startup(
     }
 
     /** Reads the list of hosts that were removed from the mesh, and aborts the startup if this host is on that list. */
-    private static Exclusions exclusions(StateDirectory disk, KnownNode self) throws ExitException {
+    private static Exclusions exclusions(StateDirectory disk, GrantAdvice advice, KnownNode self) throws ExitException {
         ListFile<Removal> removals = ListFile.removed(disk);
         Exclusions exclusions = new Exclusions(removals.last(), removals::keepNow);
         if (exclusions.isRemoved(self)) {
             // The exit status is 0, as after 'onlink leave', so that systemd does not restart the agent forever.
             throw new ExitException(
-                    0, "this host was removed from the mesh; to bring it back, run " + Problem.INVITE + " on a member");
+                    0, "this host was removed from the mesh; to bring it back, " + advice.afterRemoval());
         }
         return exclusions;
     }
@@ -227,6 +230,7 @@ public record Startup(
                     proofs,
                     shared.subsystems().all(),
                     shared.events()::pathsChanged,
+                    config.authority().isPresent(),
                     shared.history());
         } catch (BadKeyFile e) {
             throw ExitException.config(e.getMessage() + " (key-file), or use --insecure for a test without a key");

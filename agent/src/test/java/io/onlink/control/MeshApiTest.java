@@ -37,7 +37,8 @@ class MeshApiTest {
 
     @BeforeEach
     void start() {
-        Roster roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), HostRegister.inMemory(), false, true);
+        Roster roster =
+                new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), HostRegister.inMemory(), false, () -> false, true);
         List<Advertisement> peers = List.of(CURRENT, OLDER);
         roster.afterPass(Reports.of(
                 Status.STARTING,

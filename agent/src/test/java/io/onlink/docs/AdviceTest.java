@@ -19,8 +19,8 @@ class AdviceTest {
     private static final Pattern USE =
             Pattern.compile("(?s)\\bCode\\.([A-Z_]+)\\s*\\.(?:error|note)\\((.*?)(?=;\n|\\bCode\\.)");
 
-    private static final Pattern COMMAND = Pattern.compile(
-            "\\.run\\([^)]|'(onlink (un)?set |onlink invite|modprobe|sysctl)|Problem\\.(invite|INVITE)");
+    private static final Pattern COMMAND =
+            Pattern.compile("\\.run\\([^)]|'(onlink (un)?set |onlink invite|modprobe|sysctl)|Problem\\.invite");
 
     private static List<List<String>> rows() throws IOException {
         return Files.readAllLines(Path.of("src/test/resources/advice.txt")).stream()

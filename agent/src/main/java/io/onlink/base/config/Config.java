@@ -181,9 +181,14 @@ public record Config(
         return list(Setting.SERVICE, ServiceNames::name);
     }
 
+    /** The rules that let further hosts offer a service. */
+    public List<ServiceRule> serviceHosts() {
+        return list(Setting.SERVICE_HOSTS, ServiceRule::parse);
+    }
+
     /** Tests whether a service, the first argument, may be offered by a host of that name. */
     public BiPredicate<String, String> mayOffer() {
-        List<ServiceRule> rules = list(Setting.SERVICE_HOSTS, ServiceRule::parse);
+        List<ServiceRule> rules = serviceHosts();
         return (service, host) -> authority.isEmpty()
                 || host.startsWith(service + "-")
                 || rules.stream().anyMatch(rule -> rule.allows(service, host));

@@ -155,7 +155,7 @@ public final class HostCommands {
      * the traffic to some peers. Returns the exit status of {@code onlink config}.
      */
     private static int check(Config config, Invocation call, Outcome outcome) {
-        List<String> problems = ConfigFileCheck.problems(config);
+        List<String> problems = ConfigFileCheck.problems(config, config.nodeIp());
         if (!problems.isEmpty()) {
             outcome.put("error", String.join("\n", problems));
         }

@@ -166,6 +166,16 @@ public final class AgentClient {
                 .orElse(List.of());
     }
 
+    /** The names of the services that some host offers. */
+    public List<String> serviceNames() {
+        return tryGet(
+                        "/v1/services.json",
+                        page -> Tree.parse(page.getBytes(StandardCharsets.UTF_8)).list("services").stream()
+                                .map(one -> one.text("name"))
+                                .toList())
+                .orElse(List.of());
+    }
+
     public List<Problem> problems() {
         return problemsIfRunning().orElse(List.of());
     }

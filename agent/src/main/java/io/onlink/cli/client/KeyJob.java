@@ -1,12 +1,17 @@
 package io.onlink.cli.client;
 
+import io.onlink.base.error.ExitException;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.feature.rotation.protocol.Transcript;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -19,6 +24,18 @@ import java.util.stream.Stream;
  */
 public record KeyJob(String words, String statement) {
     private static final String ROTATION = "rotate .+|" + Transcript.HOSTS_ARE_GONE;
+
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    /** A job of the agent has ended with this result. It may have a statement of what is to happen next. */
+    public record Result(UUID id, Optional<String> statement, String error) {
+        public Result orThrow() throws ExitException {
+            if (!error.isEmpty()) {
+                throw new ExitException(1, error);
+            }
+            return this;
+        }
+    }
 
     /** A part of a job's report, which has had this number of lines. */
     public record News(
@@ -58,6 +75,23 @@ public record KeyJob(String words, String statement) {
 
     public static KeyJob forget(UUID plan, String approval) {
         return new KeyJob("forget/" + plan + "/" + approval, "");
+    }
+
+    /** Starts this job, and passes each line of its output on until the job ends. */
+    public Result run(AgentClient agent, Consumer<String> output) throws ExitException {
+        UUID id = agent.start(this);
+        List<String> errors = new ArrayList<>();
+        Optional<String> proposed = Optional.empty();
+        for (int position = 0; ; LockSupport.parkNanos(POLL.toNanos())) {
+            News news = agent.news(this, id, position);
+            position += news.lines;
+            errors.addAll(news.errors);
+            proposed = proposed.or(news::statement);
+            news.output.forEach(output);
+            if (news.ended) {
+                return new Result(id, proposed, String.join("\n", errors));
+            }
+        }
     }
 
     private static String signing(boolean signs) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 public record LiveStatus(
         boolean ready, Optional<Ipv4> nodeIp, List<Prefix> subnets, List<Host> peers, Set<String> carriers) {
-    static final LiveStatus NONE = new LiveStatus(false, Optional.empty(), List.of(), List.of(), Set.of());
+    public static final LiveStatus NONE = new LiveStatus(false, Optional.empty(), List.of(), List.of(), Set.of());
 
     /** A peer. It is silent if gossip has lost its agent. */
     public record Host(NodeName name, Ipv4 nodeIp, boolean behindNat, boolean silent, List<Prefix> subnets) {}

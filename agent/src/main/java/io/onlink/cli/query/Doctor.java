@@ -65,6 +65,9 @@ public final class Doctor {
             } else {
                 now.checked.add("what the running agent knows");
             }
+            if (config.authority().isPresent()) {
+                now.checked.add("grant");
+            }
             Stream<Problem> known = agent.orElse(List.of()).stream().filter(one -> !fixed.contains(one));
             List<Problem> all = Problem.causesAmong(
                             Stream.concat(now.problems.stream(), known).toList())
@@ -127,7 +130,7 @@ public final class Doctor {
             Optional<List<Problem>> errors = AgentClient.at(config.location())
                     .problemsIfRunning()
                     .map(problems -> problems.stream()
-                            .filter(one -> (!one.isNote() || one.code() == Code.RETIRED_KEY)
+                            .filter(one -> (!one.isNote() || one.code() == Code.RETIRED_KEY || one.code() == Code.GRANT)
                                     && !(one.code().isObstacle() && found.contains(one.code())))
                             .toList());
             if (errors.orElse(List.of()).stream()

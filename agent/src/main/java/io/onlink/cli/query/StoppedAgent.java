@@ -3,6 +3,7 @@ package io.onlink.cli.query;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
@@ -19,7 +20,9 @@ import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.address.GrantAdvice;
 import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.preflight.GrantFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,20 +39,53 @@ public final class StoppedAgent {
         if (hasRun && isRemoved(config)) {
             return Optional.of(Code.REMOVED
                     .error("this host was removed from the mesh")
-                    .advise("to bring it back, run " + Problem.INVITE + " on a member"));
+                    .advise("to bring it back, " + afterRemoval(config)));
         }
         // A host that is being set up has no key yet, and the agent may get its files by flags.
         boolean hasFiles =
                 Files.isReadable(config.keyFile()) || (hasRun && Service.reads(Path.of(config.text(Setting.CONFIG))));
-        return (hasFiles ? ConfigFileCheck.problems(config) : List.<String>of())
-                .stream()
-                        .map(Code.SETTINGS::error)
-                        .findFirst()
-                        .or(() -> new FactsFile(StateDirectory.of(config.stateDir()))
-                                .get(FactsFile.Fact.ALONE).stream()
-                                        .map(text ->
-                                                Code.NO_SEED.error("in the last run of the agent, there was " + text))
-                                        .findFirst());
+        List<String> unfit = hasFiles ? unfitFiles(config) : List.of();
+        if (!unfit.isEmpty()) {
+            return Optional.of(Code.SETTINGS.error(unfit.get(0)));
+        }
+        return new FactsFile(StateDirectory.of(config.stateDir()))
+                .get(FactsFile.Fact.ALONE).stream()
+                        .map(text -> Code.NO_SEED.error("in the last run of the agent, there was " + text))
+                        .findFirst();
+    }
+
+    /** Makes the agent's own checks of the key file and the grant, with the address that this host has now. */
+    private static List<String> unfitFiles(Config config) {
+        Optional<Ipv4> nodeIp = config.authority().isPresent() ? nodeIp(config) : Optional.empty();
+        List<String> problems = ConfigFileCheck.problems(config, nodeIp);
+        if (!problems.isEmpty() || nodeIp.isEmpty()) {
+            return problems;
+        }
+        try {
+            Optional<NodeKeyPair> key = NodeKeyFile.read(config.stateDir(), config.nodeName());
+            GrantFiles.read(config, nodeIp).checkKey(config, nodeIp.get(), key.map(NodeKeyPair::key));
+            return List.of();
+        } catch (IOException e) {
+            return List.of("cannot read the node key in " + config.stateDir() + ": " + IoErrors.text(e));
+        } catch (ExitException e) {
+            return List.of(e.text());
+        }
+    }
+
+    /** Returns the advice that brings this host back after {@code onlink remove}. */
+    public static String afterRemoval(Config config) {
+        Optional<Ipv4> nodeIp = config.grant().isPresent() ? nodeIp(config) : Optional.empty();
+        return nodeIp.isPresent()
+                ? GrantAdvice.of(config, nodeIp.get()).afterRemoval()
+                : "run " + Problem.inviteAny(config.grant().isPresent());
+    }
+
+    private static Optional<Ipv4> nodeIp(Config config) {
+        try {
+            return DoctorChecks.nodeIp(config);
+        } catch (ExitException unknown) {
+            return config.nodeIp();
+        }
     }
 
     public static boolean isRemoved(Config config) {

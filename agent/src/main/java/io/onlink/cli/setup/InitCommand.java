@@ -18,6 +18,7 @@ import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.StateDirectory;
+import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -92,7 +93,9 @@ public final class InitCommand {
         Config config = settings.existing();
         if (!config.seeds().isEmpty() && !settings.has(Setting.SEED)) {
             throw ExitException.config("this host already has settings: " + settings.file()
-                    + ". To add other hosts, run 'onlink invite'. To start a new mesh: " + settings.reset());
+                    + ". To add other hosts, run "
+                    + Problem.inviteAny(config.authority().isPresent())
+                    + ". To start a new mesh: " + settings.reset());
         }
         out.println("this host already has these settings; " + settings.file() + " was not changed");
         host.offerFirewall(config, false);

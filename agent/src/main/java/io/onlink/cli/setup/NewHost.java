@@ -196,7 +196,7 @@ final class NewHost {
         } catch (ExitException e) {
             throw config.grant().isPresent() && StoppedAgent.isRemoved(config)
                     ? ExitException.unavailable(
-                            "'onlink remove' has revoked this grant; on the authority's host, run: onlink invite NAME ADDRESS | ssh root@ADDRESS onlink join")
+                            "the authority has revoked this grant; " + StoppedAgent.afterRemoval(config))
                     : e;
         }
     }

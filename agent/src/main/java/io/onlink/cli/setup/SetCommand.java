@@ -6,12 +6,14 @@ import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Json;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.call.Interruption;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.Answers;
+import io.onlink.cli.client.LiveStatus;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.Doctor;
@@ -271,14 +273,18 @@ public final class SetCommand {
 
     /** Throws if the settings cannot work or are not safe. Returns what {@code onlink doctor} would say about them. */
     private List<Problem> check(Config before, Config after, boolean service) throws ExitException {
-        Optional<String> unfit = ConfigFileCheck.problems(after).stream()
+        AgentClient agent = AgentClient.at(before.location());
+        LiveStatus status = agent.liveStatus();
+        // The advice for a grant that does not fit needs this host's address, unless the change gives it another one.
+        Optional<Ipv4> nodeIp =
+                before.nodeIp().equals(after.nodeIp()) ? after.nodeIp().or(status::nodeIp) : after.nodeIp();
+        Optional<String> unfit = ConfigFileCheck.problems(after, nodeIp).stream()
                 .findFirst()
                 .or(() -> service && Service.objection(before).isEmpty() ? Service.objection(after) : Optional.empty());
         if (unfit.isPresent()) {
             throw ExitException.config(unfit.get());
         }
-        AgentClient agent = AgentClient.at(before.location());
-        List<String> certain = new ArrayList<>(Risks.clashes(before, after, agent.liveStatus()));
+        List<String> certain = new ArrayList<>(Risks.clashes(before, after, status));
         agent.problems().stream()
                 .filter(problem -> problem.code() == Code.SETTINGS)
                 .forEach(problem -> certain.add(problem.toString()));
@@ -351,8 +357,10 @@ public final class SetCommand {
     private void adviseOnOthers(Config before, Config after) throws ExitException {
         if (!InvitationPage.shared(before).equals(InvitationPage.shared(after))
                 || !before.authority().equals(after.authority())) {
-            out.println(
-                    "note: stored invitations keep the old settings; replace them with a new one from 'onlink invite'");
+            out.println("note: stored invitations keep the old settings; "
+                    + (after.authority().isPresent()
+                            ? "invite the hosts that have not joined yet again"
+                            : "replace them with a new one from 'onlink invite'"));
         }
         Rollout rollout = new Rollout(call, after);
         List<Setting> meshWide =

@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,7 @@ public final class NodeKeyFile {
 
     private static Optional<NodeKeyPair> next(Path directory, String name) {
         try {
-            return readFile(NEXT, directory, name);
+            return readFile(NEXT, directory, name::equals);
         } catch (IOException damaged) {
             return Optional.empty();
         }
@@ -72,16 +73,21 @@ public final class NodeKeyFile {
 
     /** @throws IOException also if the file is damaged */
     public static Optional<NodeKeyPair> read(Path directory, String name) throws IOException {
-        return readFile(FILE, directory, name);
+        return readFile(FILE, directory, name::equals);
     }
 
-    private static Optional<NodeKeyPair> readFile(StateFile file, Path directory, String name) throws IOException {
+    /** Returns the stored key, whatever name it is stored under. A host that is renamed by a grant keeps that key. */
+    public static Optional<NodeKeyPair> readAny(Path directory) throws IOException {
+        return readFile(FILE, directory, stored -> true);
+    }
+
+    private static Optional<NodeKeyPair> readFile(StateFile file, Path directory, Predicate<String> name)
+            throws IOException {
         return file.read(
                         directory,
                         MAX_BYTES,
                         bytes -> Optional.of(ListFile.decode(FILE.fileName(), bytes, line -> line))
-                                .filter(lines ->
-                                        lines.size() > 1 && lines.get(1).equals(name))
+                                .filter(lines -> lines.size() > 1 && name.test(lines.get(1)))
                                 .map(lines -> NodeKeyPair.parse(lines.get(0))))
                 .orElse(Optional.empty());
     }

@@ -20,9 +20,6 @@ import java.util.stream.Stream;
  * @param command a complete shell command for this host that fixes it; empty if a person has to decide
  */
 public record Problem(Code code, boolean isNote, String subject, String text, String advice, String command) {
-    /** What brings back a host that is kept out of the mesh. It is run on a member. It sends the mesh key, so it never names the source of a packet. */
-    public static final String INVITE = invite("HOST");
-
     /** An invitation replaces only a key that a rotation has retired. */
     public static final String COPY_KEY =
             "After a key change by hand, run 'onlink key save' on a member and copy its key file";
@@ -37,9 +34,19 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         command = printable(command);
     }
 
-    /** {@link #INVITE} for an address that certainly leads to this host. */
+    /** Returns the command, in quotes, that brings back the host at this address in a mesh without grants. */
     public static String invite(Object host) {
         return "'onlink invite | ssh root@" + host + " onlink join'";
+    }
+
+    /**
+     * Returns the command that brings back some host that is kept out of the mesh, and where to run it. The command
+     * sends the mesh key, so the user must fill in the host. The source of a packet could be forged.
+     */
+    public static String inviteAny(boolean grants) {
+        return grants
+                ? "'onlink invite NAME ADDRESS | ssh root@ADDRESS onlink join' on the authority's host"
+                : invite("HOST") + " on a member";
     }
 
     /** The text without characters that would end a line or control a terminal. */

@@ -109,7 +109,7 @@ public final class PublicAddress implements Subsystem {
         }
         String advice = grant.isEmpty()
                 ? "run " + Problem.invite(address) + " on a member"
-                : GrantReport.renewal(config, nodeIp, Optional.of(address));
+                : new GrantAdvice(config, nodeIp, Optional.of(address)).renewal();
         return isGranted(address)
                 ? Code.PUBLIC_IP
                         .error(text + ", but its public-ip is " + advertised.orElse(nodeIp))

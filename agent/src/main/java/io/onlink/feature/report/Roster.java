@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +43,7 @@ public final class Roster implements Subsystem {
     private final MemberStatus self;
     private final HostRegister register;
     private final boolean hasAuthority;
+    private final BooleanSupplier signsHere;
     private final boolean namesGone;
     private volatile Known known;
 
@@ -55,14 +57,21 @@ public final class Roster implements Subsystem {
      * Creates a roster that lists only this host until the first route reconciliation.
      *
      * @param hasAuthority whether the mesh has an authority, a key that signs each host's permission to join
+     * @param signsHere tests whether that authority is on this host
      * @param namesGone whether {@link #gone} and {@code onlink status} name the hosts that vanished without leaving
      *     the mesh; false in Kubernetes, whose Node objects say which hosts exist
      */
-    public Roster(Advertisement self, HostRegister register, boolean hasAuthority, boolean namesGone) {
+    public Roster(
+            Advertisement self,
+            HostRegister register,
+            boolean hasAuthority,
+            BooleanSupplier signsHere,
+            boolean namesGone) {
         this.self = MemberStatus.of(self, MemberStatus.Kind.SELF);
         this.claim = self;
         this.register = register;
         this.hasAuthority = hasAuthority;
+        this.signsHere = signsHere;
         this.namesGone = namesGone;
         this.known = new Known(
                 new PassReport.News(
@@ -98,8 +107,8 @@ public final class Roster implements Subsystem {
                     Problem.some(gone) + (gone.size() == 1 ? " is" : " are") + " gone without leaving the mesh");
             String purpose = gone.size() == 1 ? "if it is gone for good" : "if they are gone for good";
             to.problem(
-                    hasAuthority
-                            ? note.advise(purpose + ", run 'onlink forget --authority DIR'")
+                    hasAuthority && !signsHere.getAsBoolean()
+                            ? note.advise(purpose + ", run 'onlink forget' on the authority's host")
                             : note.run(purpose, "onlink forget"));
         }
     }

@@ -79,9 +79,16 @@ public final class SeedReport implements Subsystem {
      *
      * @param seeds those of the settings and of an invitation
      * @param self this node's advertised IP, which may be among the seeds
+     * @param withGrants the advice that brings this host back into a mesh with grants; empty in another mesh
      */
     public SeedReport(
-            Config config, List<Seed> seeds, Ipv4 self, FactsFile facts, Surroundings world, History history) {
+            Config config,
+            List<Seed> seeds,
+            Ipv4 self,
+            Optional<String> withGrants,
+            FactsFile facts,
+            Surroundings world,
+            History history) {
         this.config = config;
         this.seeds = seeds.stream()
                 .filter(seed -> seed.address().filter(self::equals).isEmpty())
@@ -95,7 +102,7 @@ public final class SeedReport implements Subsystem {
                 && !this.seeds.isEmpty()
                 && this.seeds.stream()
                         .allMatch(seed -> seed.address().filter(Ipv4::isPrivate).isPresent());
-        this.invite = certain ? Problem.invite(self) : Problem.INVITE;
+        this.invite = withGrants.orElse("run " + Problem.invite(certain ? self : "HOST") + " on a member");
         this.facts = facts;
         this.world = world;
         this.log = new ProblemLog(history);
@@ -194,8 +201,9 @@ public final class SeedReport implements Subsystem {
             return Optional.of(Code.NO_SEED
                     .error("no answer from " + open.ip() + ":" + open.port() + ", although its TCP port is open")
                     .advise(first
-                            + "that agent may be overloaded, a firewall may drop UDP, or the mesh keys may differ. Compare the line 'gossip' of 'onlink status' on both hosts. If the keys differ, run "
-                            + invite + " on a member. " + Problem.COPY_KEY + nat));
+                            + "that agent may be overloaded, a firewall may drop UDP, or the mesh keys may differ."
+                            + " Compare the line 'gossip' of 'onlink status' on both hosts. " + Problem.COPY_KEY + nat
+                            + ". If the keys differ otherwise, " + invite));
         } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
             return Optional.empty();
         }
@@ -205,8 +213,8 @@ public final class SeedReport implements Subsystem {
                         + " s, so this host has not joined the mesh")
                 .advise(first
                         + "the agent there may be stopped, or a firewall may drop the port (UDP and TCP); 'onlink doctor' there checks both on that host"
-                        + (config.kubernetes() ? "" : ". If the seeds are gone, run " + invite + " on a member")
-                        + nat));
+                        + nat
+                        + (config.kubernetes() ? "" : ". If the seeds are gone, " + invite)));
     }
 
     /** The first few, with their ports. */

@@ -47,6 +47,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
     private final KeyProofs proofs;
     private final List<Subsystem> others;
     private final Runnable passSoon;
+    private final boolean hasGrants;
     private final ProblemLog problems;
     private final Worker thread = new Worker("onlink-keys");
     private final Directory directory;
@@ -75,12 +76,14 @@ public final class KeyReloader implements Subsystem, KeyStore {
             KeyProofs proofs,
             List<Subsystem> others,
             Runnable passSoon,
+            boolean hasGrants,
             History history)
             throws BadKeyFile {
         this.file = file;
         this.proofs = proofs;
         this.others = others;
         this.passSoon = passSoon;
+        this.hasGrants = hasGrants;
         this.problems = new ProblemLog(history);
         this.directory = directory;
         this.stored = directory.keys;
@@ -250,7 +253,8 @@ public final class KeyReloader implements Subsystem, KeyStore {
         retired.current(System.nanoTime())
                 .forEach((address, key) -> to.problem(Code.RETIRED_KEY
                         .note(address + " uses the retired mesh key " + key)
-                        .advise("only if that is a host of yours, and not a stolen one, run " + Problem.INVITE)));
+                        .advise("only if that is a host of yours, and not a stolen one, run "
+                                + Problem.inviteAny(hasGrants))));
         problems.current().forEach(to::problem);
     }
 

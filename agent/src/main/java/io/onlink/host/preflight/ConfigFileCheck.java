@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.crypto.BadKeyFile;
 import io.onlink.base.crypto.KeyFile;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,8 @@ import java.util.Optional;
 public final class ConfigFileCheck {
     private ConfigFileCheck() {}
 
-    /** One line for each problem. */
-    public static List<String> problems(Config config) {
+    /** Returns one line for each problem. The grant must cover {@code nodeIp}, if that is known. */
+    public static List<String> problems(Config config, Optional<Ipv4> nodeIp) {
         List<String> problems = new ArrayList<>();
         if (!config.insecure()) {
             try {
@@ -24,7 +25,7 @@ public final class ConfigFileCheck {
             }
         }
         try {
-            GrantFiles.read(config, config.nodeIp());
+            GrantFiles.read(config, nodeIp);
         } catch (ExitException e) {
             problems.add(e.text());
         }

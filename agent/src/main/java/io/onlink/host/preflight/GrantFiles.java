@@ -10,7 +10,7 @@ import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
-import io.onlink.feature.address.GrantReport;
+import io.onlink.feature.address.GrantAdvice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,29 +39,33 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
      */
     public static GrantFiles read(Config config, Ipv4 nodeIp, NodeKey key) throws ExitException {
         GrantFiles files = read(config, Optional.of(nodeIp));
-        Optional<String> named = files.authority
-                .map(signer -> signer.verify(files.grant).grant())
-                .flatMap(Grant::nodeKey);
-        if (named.filter(one -> !one.equals(key.fingerprint())).isPresent()) {
-            throw ExitException.config("grant: it is for the node key " + named.get() + ", but this host has "
-                    + key.fingerprint() + "; sign a new one: onlink authority sign --node-key " + key.fingerprint());
-        }
-        Ipv4 placeholder = Placeholder.of(key);
-        if (config.sharedNat()
-                && files.verified()
-                        .filter(grant -> !grant.nodeIps().contains(placeholder))
-                        .isPresent()) {
-            throw ExitException.config(
-                    "grant: behind shared NAT, it must also name this host's placeholder; sign a new one with a further --node-ip "
-                            + placeholder);
-        }
+        files.checkKey(config, nodeIp, Optional.of(key));
         files.authority()
                 .ifPresent(signer ->
                         LOG.info("only claims with a grant of authority {} are accepted", signer.fingerprints()));
         return files;
     }
 
-    /** The same without logging. Ignores the node IP if there is none. */
+    /** Fails unless the grant fits this node key, which is empty if the host has none. */
+    public void checkKey(Config config, Ipv4 nodeIp, Optional<NodeKey> key) throws ExitException {
+        Grant granted = verified().orElse(null);
+        if (granted == null) {
+            return;
+        }
+        GrantAdvice advice = GrantAdvice.of(config, nodeIp);
+        Optional<String> own = key.map(NodeKey::fingerprint);
+        if (granted.nodeKey().isPresent() && !granted.nodeKey().equals(own)) {
+            throw ExitException.config("grant: it is for the node key "
+                    + granted.nodeKey().get() + ", but this host has " + own.orElse("none") + "; "
+                    + advice.replacement());
+        }
+        if (config.sharedNat() && key.isPresent() && !granted.nodeIps().contains(Placeholder.of(key.get()))) {
+            throw ExitException.config("grant: behind shared NAT, it must also name this host's placeholder "
+                    + Placeholder.of(key.get()) + "; " + advice.renewal(key.get()));
+        }
+    }
+
+    /** Reads both files, and checks all but the node key. Ignores the node IP if there is none. */
     public static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws ExitException {
         Optional<Authority> authority = Optional.empty();
         if (config.authority().isPresent()) {
@@ -88,15 +93,21 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
             problem = granted.excess(config.nodeName(), config.publicIp().get(), List.of());
         }
         if (!problem.isEmpty()) {
-            throw ExitException.config("grant: "
-                    + config.grant().map(Path::toString).orElse("none") + ": " + problem + "; "
-                    + (granted == null
-                                    || granted.nodeKey().isEmpty()
-                                    || !granted.node().equals(config.nodeName())
-                            ? "create a grant for this node's name, node IP and subnets (onlink authority)"
-                            : GrantReport.renewal(
-                                    config, nodeIp.orElse(granted.nodeIps().get(0)), config.publicIp())));
+            throw ExitException.config(
+                    "grant: " + config.grant().map(Path::toString).orElse("none") + ": " + problem + "; "
+                            + advice(config, nodeIp, granted));
         }
+    }
+
+    private static String advice(Config config, Optional<Ipv4> nodeIp, @Nullable Grant granted) {
+        if (granted == null || granted.nodeKey().isEmpty()) {
+            return "create a grant for this node's name, node IP and subnets (onlink authority)";
+        }
+        GrantAdvice advice =
+                GrantAdvice.of(config, nodeIp.orElse(granted.nodeIps().get(0)));
+        return granted.node().equals(config.nodeName())
+                ? advice.renewal()
+                : "to rename this host, " + advice.renaming(granted.node());
     }
 
     /** This node's grant; empty without an authority. */

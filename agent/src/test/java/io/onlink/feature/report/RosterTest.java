@@ -3,6 +3,7 @@ package io.onlink.feature.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.key.NodeKeyPair;
+import io.onlink.control.Statuses;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
@@ -10,9 +11,11 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Registers;
+import io.onlink.core.status.Problem;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -43,7 +46,7 @@ class RosterTest {
     @BeforeEach
     void start() {
         register = Registers.in(state, () -> now);
-        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, false, true);
+        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, false, () -> false, true);
     }
 
     private String pass(String alive, String known) {
@@ -115,12 +118,26 @@ class RosterTest {
 
     @Test
     void withGrantsTheWordOfOtherMembersEndsNoWait() {
-        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, true, true);
+        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, true, () -> false, true);
         Registers.pass(register, Claims.of(B), Set.of(new NodeName("b")));
         roster.haveLeft(Set.of(Claims.one(B).boot()));
 
         assertThat(pass(C)).isEqualTo("a:SELF c:ALIVE");
         assertThat(roster.gone()).hasToString("[b]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | if it is gone for good: onlink forget
+            false | if it is gone for good, run 'onlink forget' on the authority's host
+            """)
+    void withGrantsOnlyTheAuthoritysHostGetsTheCommandToForget(boolean signsHere, String advice) {
+        roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, true, () -> signsHere, true);
+        loseB(Departure.Cause.NO_ANSWER);
+        Status complete = new Status(true, true, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
+        roster.afterPass(Reports.of("event", 1, null, complete, new PassReport.Members(1, 0, 0, 0), false, List.of()));
+
+        assertThat(Statuses.of(roster).problems()).map(Problem::fix).contains(advice);
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.onlink.observe.history.ProblemLog;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -89,6 +90,7 @@ class SeedReportTest {
                 config,
                 Stream.of(seeds).map(Seed::parse).toList(),
                 SELF,
+                Optional.empty(),
                 facts(),
                 new SeedReport.Surroundings(place -> open, () -> now),
                 Statuses.history());

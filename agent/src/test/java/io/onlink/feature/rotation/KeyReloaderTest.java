@@ -43,6 +43,7 @@ class KeyReloaderTest {
                 KeyProofs.none(),
                 List.of(other),
                 () -> {},
+                false,
                 Statuses.history());
     }
 

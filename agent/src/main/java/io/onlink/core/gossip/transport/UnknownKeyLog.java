@@ -102,9 +102,9 @@ final class UnknownKeyLog {
 
     private String explain(int keyId) {
         return retired.isRetired(keyId)
-                ? "which is retired; if that is a host of yours, run " + Problem.INVITE
-                : "which this host does not have; the host with the wrong key needs " + Problem.INVITE + ". "
-                        + Problem.COPY_KEY;
+                ? "which is retired; if that is a host of yours, 'onlink status' there says how to invite it"
+                : "which this host does not have; 'onlink status' on the host with the wrong key says how to invite"
+                        + " it. " + Problem.COPY_KEY;
     }
 
     private void removeExpired(long now) {

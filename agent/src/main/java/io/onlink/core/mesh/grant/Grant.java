@@ -23,6 +23,9 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optio
     /** See {@link GrantCodec}. */
     static final int KEY_ENTRIES = 5;
 
+    /** The largest number of node IPs in a grant that names a node key. */
+    public static final int MAX_NODE_IPS_WITH_KEY = MAX_NODE_IPS - KEY_ENTRIES;
+
     /** The largest number of prefixes in a grant. One prefix covers any number of subnets. */
     public static final int MAX_SUBNETS = 16;
 
@@ -44,10 +47,9 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optio
                     "a node key is given as the 30 hexadecimal digits that 'onlink key list' shows");
         }
         if (nodeKey.isPresent()
-                && (nodeIps.size() > MAX_NODE_IPS - KEY_ENTRIES
-                        || !nodeIps.stream().allMatch(Ipv4::isUnicast))) {
+                && (nodeIps.size() > MAX_NODE_IPS_WITH_KEY || !nodeIps.stream().allMatch(Ipv4::isUnicast))) {
             throw new IllegalArgumentException(
-                    "a grant with a node key has 1 to " + (MAX_NODE_IPS - KEY_ENTRIES) + " unicast node IPs");
+                    "a grant with a node key has 1 to " + MAX_NODE_IPS_WITH_KEY + " unicast node IPs");
         }
         if (subnets.isEmpty() || subnets.size() > MAX_SUBNETS) {
             throw new IllegalArgumentException("a grant has 1 to " + MAX_SUBNETS + " subnets, not " + subnets.size()

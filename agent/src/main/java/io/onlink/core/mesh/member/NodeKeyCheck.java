@@ -354,7 +354,7 @@ public final class NodeKeyCheck {
                 return true;
             }
             String reason = "the host at " + known.address() + " has this name; give the one at " + claim.address()
-                    + " another node-name, or run 'onlink remove " + known.name() + " --keep-key'";
+                    + " another node-name" + (isHeard(known) ? "" : ifGone(known.name()));
             if (isHeard(known)
                     && claim.boot() != known.boot()
                     && !known.subnets().isEmpty()) {
@@ -369,6 +369,15 @@ public final class NodeKeyCheck {
                 doubt(claim, known, reason);
             }
             return false;
+        }
+
+        /** With grants, a removal of the name would also revoke the grant of the host that is to replace it. */
+        private String ifGone(NodeName name) {
+            return ". If the first host is gone for good, run "
+                    + (rules.authority().isPresent()
+                            ? "on the authority's host: onlink invite " + name
+                                    + " ADDRESS --replace | ssh root@ADDRESS onlink join"
+                            : "'onlink remove " + name + " --keep-key'");
         }
 
         /**

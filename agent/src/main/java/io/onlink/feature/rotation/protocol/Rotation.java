@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.onlink.base.crypto.KeyBox;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.status.Problem;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Order.Step;
 import io.onlink.proto.v1.Receipt;
@@ -143,7 +144,8 @@ final class Rotation {
         }
         out.say("The mesh key is now " + key + " on " + count() + ". Invitations that you have stored no longer work.");
         if (!leftBehind.isEmpty() || plan.options().removal()) {
-            out.say("A host without the key returns with 'onlink invite | ssh root@HOST onlink join'.");
+            out.say("A host without the key returns with "
+                    + Problem.inviteAny(parts.self().authority().isPresent()) + ".");
         }
         out.end();
     }

@@ -18,6 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class UnknownKeyLogTest {
+    private static final String UNKNOWN = "which this host does not have; 'onlink status' on the host with the wrong"
+            + " key says how to invite it. " + Problem.COPY_KEY;
+
     private final Logger log = (Logger) LoggerFactory.getLogger(UnknownKeyLog.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final UnknownKeyLog unknownKeys = new UnknownKeyLog();
@@ -58,10 +61,8 @@ class UnknownKeyLogTest {
         }
         assertThat(takeLines())
                 .containsExactly(
-                        "member 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
-                                + Problem.INVITE + ". " + Problem.COPY_KEY + " (packets rejected: 1)",
-                        "member 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
-                                + Problem.INVITE + ". " + Problem.COPY_KEY + " (packets rejected: 61)");
+                        "member 10.0.0.1 uses key c0ffee00, " + UNKNOWN + " (packets rejected: 1)",
+                        "member 10.0.0.1 uses key c0ffee00, " + UNKNOWN + " (packets rejected: 61)");
     }
 
     @Test
@@ -72,12 +73,7 @@ class UnknownKeyLogTest {
                     0xc0ffee00,
                     TimeUnit.SECONDS.toNanos(second));
         }
-        assertThat(takeLines())
-                .hasSize(2)
-                .first()
-                .isEqualTo(
-                        "unknown host 10.0.0.1 uses key c0ffee00, which this host does not have; the host with the wrong key needs "
-                                + Problem.INVITE + ". " + Problem.COPY_KEY);
+        assertThat(takeLines()).hasSize(2).first().isEqualTo("unknown host 10.0.0.1 uses key c0ffee00, " + UNKNOWN);
         assertThat(counts(120)).isEmpty();
     }
 
