@@ -48,6 +48,8 @@ final class CommandTable {
             Options.INVITED,
             Options.INVITED_AT,
             Options.RENEW,
+            Options.REPLACE,
+            Options.RENAME,
             Options.KNOWN_KEY,
             Options.NEW_NAME,
             Options.NEW_IP,
@@ -149,7 +151,8 @@ final class CommandTable {
                         Print an invitation for another host. It is as secret as the mesh key.
                         With grants, run it on the authority's host with a name and an address. It then chooses free subnets.
                         $ onlink invite | ssh root@NEW-HOST onlink join
-                        $ onlink invite web-1 192.0.2.2 | ssh root@192.0.2.2 onlink join"""),
+                        $ onlink invite web-1 192.0.2.2 | ssh root@192.0.2.2 onlink join
+                        $ onlink invite web-1 192.0.2.9 --replace | ssh root@192.0.2.9 onlink join"""),
                 new Command(
                         "join",
                         SET_UP,

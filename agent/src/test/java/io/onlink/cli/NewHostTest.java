@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -384,7 +385,7 @@ class NewHostTest {
         assertThat(join("b", invitation, "--mtu=1400")).isEqualTo(78);
         assertThat(printed(err)).contains("with mtu: auto, not 1400.");
         assertThat(run("", "init", "b")).isEqualTo(78);
-        assertThat(printed(err)).contains("To add other hosts, run 'onlink invite'");
+        assertThat(printed(err)).contains("To add other hosts, run 'onlink invite | ssh");
         assertThat(printed(out))
                 .startsWith("this host already has settings for this mesh; " + file("b/onlink.yaml")
                         + " was not changed\n");
@@ -710,6 +711,12 @@ class NewHostTest {
     }
 
     @Test
+    void nameThatDiffersOnlyInCaseIsRefusedWithoutGrantsToo() throws Exception {
+        assertThat(invite(MESH, "--node-name=A")).isEmpty();
+        assertThat(printed(err)).contains("differs from the host a only in case");
+    }
+
+    @Test
     void authorityOfAnEarlierMeshIsNotUsed() throws Exception {
         assertThat(init("--grants")).as(printed(err)).isZero();
         for (String name : List.of("onlink.yaml", "authority.pub", "grant")) {
@@ -805,7 +812,17 @@ class NewHostTest {
         String answer = mesh + Setting.KEY_FILE.key() + "=" + file("a/key") + "\n";
         out.reset();
         String ok = "HTTP/1.1 200 OK\r\n\r\n";
-        try (OneAnswer agent = new OneAnswer(file("a"), ok + answer, ok + "\n" + file("a/state"), ok, ok, ok)) {
+        String settings = Stream.of(
+                        "node-name=a",
+                        "node-ip=172.16.0.1",
+                        "subnet=10.50.1.0/24",
+                        "overlay-cidr=10.50.0.0/16",
+                        "key-file=" + file("a/key"),
+                        "state-dir=" + file("a/state"))
+                .map(setting -> "\n" + setting.replace("=", "\tfile\t"))
+                .collect(Collectors.joining());
+        try (OneAnswer agent =
+                new OneAnswer(file("a"), ok + answer, ok + "\n" + file("a/state"), ok + settings, ok, ok, ok)) {
             int status = run("", "invite", "a", flags);
             assertThat(agent.request()).startsWith("GET /v1/mesh ");
             assertThat(status == 0).isEqualTo(out.size() > 0);

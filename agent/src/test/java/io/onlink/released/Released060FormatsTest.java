@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
 import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.GrantList;
 import io.onlink.cli.grant.Holder;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.Advertisement;
@@ -84,7 +85,8 @@ class Released060FormatsTest {
 
     @Test
     void authorityRemembersWhatItHasGranted() throws Exception {
-        List<Holder> granted = new AuthorityDirectory(Recorded060.STATE).list();
+        GrantList list = new AuthorityDirectory(Recorded060.STATE).read();
+        List<Holder> granted = list.valid();
         assertThat(granted)
                 .map(holder -> holder.name() + " " + holder.addresses() + " " + holder.prefixes())
                 .containsExactly(
@@ -97,10 +99,7 @@ class Released060FormatsTest {
                 .isEqualTo(advertisement("services").key());
         assertThat(granted.get(2).key()).isEmpty();
 
-        AuthorityDirectory copy = new AuthorityDirectory(directory);
-        for (Holder holder : granted) {
-            copy.add(holder);
-        }
+        new AuthorityDirectory(directory).write(list);
         assertSameBytes("grants");
     }
 

@@ -10,9 +10,13 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Option;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.GrantList;
+import io.onlink.cli.grant.Granting;
+import io.onlink.cli.system.SettingsLock;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -102,8 +106,27 @@ public final class AuthorityCommand {
                         .map(key -> key.toLowerCase(Locale.ROOT))
                         .findFirst());
         GrantToken token = new AuthorityDirectory(directory).key().sign(grant);
+        list(new AuthorityDirectory(directory), grant, call.streams().err());
         call.out().println("# " + grant);
         call.out().println(token.base64());
+    }
+
+    /** Signing by hand refuses nothing, so that it works on a read-only medium, and for ranges that hosts share. */
+    private static void list(AuthorityDirectory directory, Grant grant, PrintStream err) {
+        try {
+            SettingsLock lock = directory.lock(err);
+            try (lock) {
+                GrantList list = directory.read();
+                List<String> others = Granting.signedByHand(list, grant);
+                directory.write(list);
+                if (!others.isEmpty()) {
+                    err.println("onlink: warning: this grant overlaps the grants of " + Problem.some(others));
+                }
+            }
+        } catch (ExitException e) {
+            err.println("onlink: warning: the grant is not listed, so 'onlink invite' may give out its subnets: "
+                    + e.text());
+        }
     }
 
     private static Stream<String> values(List<String> texts) {

@@ -1,5 +1,6 @@
 package io.onlink.cli.admin;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.InputText;
 import io.onlink.base.config.Seed;
@@ -7,7 +8,6 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
@@ -16,6 +16,7 @@ import io.onlink.cli.client.Answers;
 import io.onlink.cli.grant.AuthorityDirectory;
 import io.onlink.cli.grant.GrantRequest;
 import io.onlink.cli.grant.Granting;
+import io.onlink.cli.grant.NameCheck;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
@@ -45,7 +46,7 @@ public final class InviteCommand {
         try {
             return invite(call);
         } catch (IllegalArgumentException e) {
-            throw ExitException.config(String.valueOf(e.getMessage()));
+            throw ExitException.config(KeyCommands.withAuthority(call, String.valueOf(e.getMessage())));
         }
     }
 
@@ -112,28 +113,25 @@ public final class InviteCommand {
             }
         }
         Invitation.Extras extras = new Invitation.Extras(retired, witnesses, Optional.empty(), "");
-        if (!call.value(Options.SIGNER, "").isEmpty()
-                && call.values(Options.INVITED).isEmpty()
-                && !call.has(Options.RENEW)) {
-            NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
-            extras = new Invitation.Extras(
-                    retired,
-                    witnesses,
-                    Optional.of(key),
-                    grant(authority.orElseThrow(), host, settings, files, Optional.of(key.key())));
-            // Only a host with version 0.2.0 uses this one.
-            files.put(Setting.GRANT, grant(authority.orElseThrow(), host, settings, files, Optional.empty()));
-            new GrantRequest(call, agent, authority.orElseThrow()).checkSubnets(wish(call, host));
+        boolean named = GrantRequest.changesMember(call)
+                || !call.values(Options.INVITED).isEmpty();
+        Optional<String> signers = Optional.ofNullable(files.get(Setting.AUTHORITY));
+        if (!call.value(Options.SIGNER, "").isEmpty() && !named) {
+            GrantRequest request = new GrantRequest(call, agent, authority.orElseThrow(), signers);
+            GrantRequest.Issued issued = addBothGrants(request, host, files);
+            extras = new Invitation.Extras(retired, witnesses, issued.key(), issued.grant());
         } else if (authority.isPresent() && host.containsKey(Setting.NODE_NAME)) {
-            GrantRequest.Issued issued = addGrant(new GrantRequest(call, agent, authority.get()), host, files);
+            GrantRequest.Issued issued = addGrant(new GrantRequest(call, agent, authority.get(), signers), host, files);
             extras = new Invitation.Extras(
                     retired, witnesses, issued.key(), issued.key().isPresent() ? issued.grant() : "");
         } else if (files.containsKey(Setting.AUTHORITY)) {
             throw ExitException.config(
                     "hosts need a grant in this mesh; on the authority's host or with --authority DIR, run: onlink invite NAME ADDRESS. Add --renew for a host that has been a member");
-        } else if (!call.values(Options.INVITED).isEmpty() || call.has(Options.RENEW)) {
+        } else if (named) {
             throw ExitException.config(
                     "this host has no authority, so an invitation cannot be limited to a name; give no arguments, or run: onlink init --grants");
+        } else if (host.containsKey(Setting.NODE_NAME)) {
+            checkName(host.get(Setting.NODE_NAME), agent);
         }
         host.forEach((setting, value) -> {
             settings.removeIf(shared -> shared.startsWith(setting.key() + "="));
@@ -154,6 +152,17 @@ public final class InviteCommand {
         return call.written(0);
     }
 
+    /** In a mesh without grants, the names of the running members are the only ones that count. */
+    private static void checkName(String name, AgentClient agent) throws ConfigException, ExitException {
+        Optional<Answers.Settings> settings = agent.settings();
+        if (settings.isPresent()) {
+            Config config = settings.get().config(Path.of("/dev/null"));
+            List<String> taken = new ArrayList<>(List.of(config.nodeName()));
+            agent.liveStatus().peers().forEach(peer -> taken.add(peer.name().text()));
+            NameCheck.check(name, taken, config, agent);
+        }
+    }
+
     /** Adds the grant to the files, and corrects the settings of the host. It detects its node IP, so that a renewal can follow a move. */
     private static GrantRequest.Issued addGrant(
             GrantRequest request, Map<Setting, String> host, Map<Setting, String> files)
@@ -163,12 +172,12 @@ public final class InviteCommand {
                     "this host does not check grants yet, so a new host would not either; first finish the steps of docs/reference/grants.md");
         }
         Granting.Wish wish = wish(request.call(), host);
-        GrantRequest.Issued issued = request.issue(wish, Optional.ofNullable(files.get(Setting.AUTHORITY)));
+        GrantRequest.Issued issued = request.issue(wish);
         files.put(Setting.GRANT, issued.grant());
         if (issued.key().isEmpty()) {
             files.putIfAbsent(Setting.AUTHORITY, request.authority().publicKey());
         }
-        host.put(Setting.NODE_NAME, issued.name());
+        host.put(Setting.NODE_NAME, issued.holder().name());
         host.remove(Setting.NODE_IP);
         if (wish.name().endsWith("*")) {
             host.remove(Setting.SUBNET);
@@ -197,42 +206,28 @@ public final class InviteCommand {
                         call.streams().err().println("onlink: warning: on the host that invites, " + problem));
     }
 
-    /** The grant for {@code --authority} with {@code --node-name}. Without a subnet of its own it may have any in the overlay. */
-    private static String grant(
-            AuthorityDirectory directory,
-            Map<Setting, String> host,
-            List<String> settings,
-            Map<Setting, String> files,
-            Optional<NodeKey> nodeKey)
-            throws ExitException {
-        String overlay = Setting.OVERLAY_CIDR.key() + "=";
-        List<String> subnets = host.containsKey(Setting.SUBNET)
-                ? List.of(host.get(Setting.SUBNET).split(",", -1))
-                : settings.stream()
-                        .filter(setting -> setting.startsWith(overlay))
-                        .map(setting -> setting.substring(overlay.length()))
-                        .toList();
-        if (!host.containsKey(Setting.NODE_NAME) || !host.containsKey(Setting.NODE_IP) || subnets.isEmpty()) {
-            throw ExitException.config("a grant is for one host; add its NAME and ADDRESS"
-                    + (subnets.isEmpty() ? " --subnet PREFIX" : ""));
+    /**
+     * Handles {@code --authority} with {@code --node-name}. It adds a second grant without a node key to the files.
+     * Only a host with version 0.2.0 uses that grant, and the revocation of the name ends both.
+     */
+    private static GrantRequest.Issued addBothGrants(
+            GrantRequest request, Map<Setting, String> host, Map<Setting, String> files)
+            throws ConfigException, ExitException {
+        if (!host.containsKey(Setting.NODE_NAME) || !host.containsKey(Setting.NODE_IP)) {
+            throw ExitException.config("a grant is for one host; add its NAME and ADDRESS");
         }
-        return directory.sign(
-                new Grant(
-                        host.get(Setting.NODE_NAME),
-                        addresses(host, nodeKey),
-                        Stream.concat(subnets.stream().map(Prefix::parse), prefixes(host, Setting.LAN).stream())
-                                .toList(),
-                        nodeKey.map(NodeKey::fingerprint)),
-                Optional.ofNullable(files.get(Setting.AUTHORITY)));
-    }
-
-    /** A host with only a private address may turn out to be behind shared NAT, so it also gets its placeholder. */
-    private static List<Ipv4> addresses(Map<Setting, String> host, Optional<NodeKey> nodeKey) {
-        Ipv4 nodeIp = Ipv4.parse(host.getOrDefault(Setting.NODE_IP, ""));
-        String publicIp = host.getOrDefault(Setting.PUBLIC_IP, nodeIp.isPrivate() ? "shared" : "");
-        Optional<Ipv4> outside = publicIp.equals("shared")
-                ? nodeKey.map(Placeholder::of)
-                : Optional.of(publicIp).filter(text -> !text.isEmpty()).map(Ipv4::parse);
-        return Stream.concat(Stream.of(nodeIp), outside.stream()).toList();
+        NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
+        Granting.Wish wish = wish(request.call(), host);
+        List<Ipv4> addresses = new ArrayList<>(wish.addresses());
+        // A host with only a private address may turn out to be behind shared NAT, so it also gets its placeholder.
+        boolean isPrivate = Ipv4.parse(host.get(Setting.NODE_IP)).isPrivate();
+        if (host.getOrDefault(Setting.PUBLIC_IP, isPrivate ? "shared" : "").equals("shared")) {
+            addresses.add(Placeholder.of(key.key()));
+        }
+        GrantRequest.Issued issued =
+                request.issueAnywhere(new Granting.Wish(wish.name(), addresses, wish.subnets(), wish.lans()), key);
+        Grant keyless = new Grant(wish.name(), wish.addresses(), issued.holder().prefixes());
+        files.put(Setting.GRANT, request.authority().sign(keyless, request.signers()));
+        return issued;
     }
 }

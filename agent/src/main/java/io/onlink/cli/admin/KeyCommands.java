@@ -4,8 +4,6 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
-import io.onlink.base.error.IoErrors;
-import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.call.Interruption;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
@@ -13,42 +11,27 @@ import io.onlink.cli.call.Questions;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.KeyJob;
 import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.GrantSession;
+import io.onlink.cli.grant.Granting;
 import io.onlink.cli.grant.Holder;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
-import io.onlink.cli.system.SettingsLock;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.grant.AuthorityKey;
 import io.onlink.core.mesh.member.KnownNode;
-import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.rotation.protocol.Transcript;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
 
 /** {@code onlink key}, {@code remove} and {@code forget}. The agent does the work; this process asks the operator and signs for the authority. */
 public final class KeyCommands {
-    private static final Duration POLL = Duration.ofMillis(50);
-
     private final Invocation call;
     private final AgentClient agent;
     private final Optional<AuthorityDirectory> directory;
     private final Optional<AuthorityKey> authority;
-
-    /** A job of the agent that has ended, perhaps with a statement of what is to happen next. */
-    private record Job(UUID id, Optional<String> statement, String error) {
-        Job orThrow() throws ExitException {
-            if (!error.isEmpty()) {
-                throw new ExitException(1, error);
-            }
-            return this;
-        }
-    }
 
     private KeyCommands(Invocation call) throws ConfigException, ExitException {
         this.call = call;
@@ -56,18 +39,20 @@ public final class KeyCommands {
         this.directory = call.command().options().contains(Options.APPROVER)
                 ? AuthorityDirectory.find(call, Options.APPROVER)
                 : Optional.empty();
-        this.authority = directory.isEmpty() ? Optional.empty() : Optional.of(authority(directory.get()));
+        this.authority = directory.isEmpty()
+                ? Optional.empty()
+                : Optional.of(directory.get().usableKey());
     }
 
-    private static AuthorityKey authority(AuthorityDirectory directory) throws ExitException {
-        try {
-            return directory.key();
-        } catch (IOException e) {
-            throw ExitException.config(
-                    "--authority: " + directory.path() + " has no usable authority.key: " + IoErrors.text(e));
-        } catch (IllegalArgumentException e) {
-            throw ExitException.config(String.valueOf(e.getMessage()));
+    /** Adds the user's option {@code --authority} to the commands that a message advises. */
+    static String withAuthority(Invocation call, String message) {
+        String directory = call.value(Options.APPROVER, "");
+        if (directory.isEmpty()) {
+            return message;
         }
+        return message.replaceAll(
+                "'(onlink (forget|key rotate|remove [^']+))'( on the authority's host)?",
+                "'$1 --authority " + Matcher.quoteReplacement(Problem.word(directory)) + "'");
     }
 
     public static int list(Invocation call) throws ConfigException, ExitException {
@@ -82,6 +67,10 @@ public final class KeyCommands {
     }
 
     public static int remove(Invocation call) throws ConfigException, ExitException {
+        if (Holder.isGroup(call.value(Options.MEMBER, ""))) {
+            new KeyCommands(call).removeGroup(call.value(Options.MEMBER, ""));
+            return call.written(0);
+        }
         NodeName name;
         try {
             name = new NodeName(call.value(Options.MEMBER, ""));
@@ -92,10 +81,10 @@ public final class KeyCommands {
         boolean force = call.has(Options.FORCE);
         boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
-        commands.revokeListed(name);
+        commands.revokeListed(name, keepKey);
         String approval = commands.approve(commands.run(KeyJob.planRemoval(name, commands.signs())));
-        Job removal = commands.plan(KeyJob.remove(name, keepKey, force, approval));
-        if (removal.statement.isPresent()) {
+        KeyJob.Result removal = commands.plan(KeyJob.remove(name, keepKey, force, approval));
+        if (removal.statement().isPresent()) {
             if (!yes && !commands.confirm("Give the new key to the hosts in the table?")) {
                 throw new ExitException(
                         1,
@@ -108,34 +97,79 @@ public final class KeyCommands {
     }
 
     /** Revokes each node key that the authority has listed for the name. No agent knows the key of an unused invitation. */
-    private void revokeListed(NodeName name) throws ExitException {
-        if (directory.isEmpty()
-                || directory.get().list().stream().noneMatch(one -> one.name().equals(name.text()))) {
+    private void revokeListed(NodeName name, boolean keepKey) throws ConfigException, ExitException {
+        if (directory.isEmpty() || !directory.get().keepsList()) {
             return;
         }
-        SettingsLock lock = directory.get().lock(call.streams().err());
-        try (lock) {
-            for (Holder one : directory.get().list()) {
-                if (one.name().equals(name.text())) {
-                    KnownNode node = new KnownNode(
-                            name,
-                            one.addresses().stream().findFirst().orElse(Ipv4.ANY),
-                            one.key(),
-                            KnownNode.Granted.OWN_KEY,
-                            0);
-                    var unused = run(KeyJob.revoke(
-                            new Removal(node, authority.orElseThrow().approve(Removal.statement(node)))));
-                }
+        try (GrantSession session = session()) {
+            session.granting().remove(name.text());
+            if (keepKey) {
+                session.granting().requireRoomForRemovals(1);
             }
-            directory.get().free(name.text());
+            var unused = session.commit();
+        } catch (IllegalArgumentException e) {
+            throw refusal(e);
         }
+    }
+
+    /** Removes the hosts of a group. Their grants are not listed, so only a new mesh key frees the group's pool. */
+    private void removeGroup(String group) throws ConfigException, ExitException {
+        if (directory.isEmpty()) {
+            throw ExitException.config("remove: only the authority's host of a mesh with grants knows groups. Without"
+                    + " grants, end the hosts, and run: onlink token revoke " + Problem.word(group));
+        }
+        try (GrantSession session = session()) {
+            session.requireMembers();
+            Granting granting = session.granting();
+            if (!granting.knows(group)) {
+                throw new ExitException(1, "the authority has no pool for a group " + Problem.word(group));
+            }
+            List<Holder> hosts = granting.hostsOf(group);
+            granting.requireRoomForRemovals(hosts.size());
+            for (Holder host : hosts) {
+                String statement = run(KeyJob.planRemoval(new NodeName(host.name()), true))
+                        .statement()
+                        .orElseThrow();
+                session.revoke(KnownNode.parse(statement.substring("remove ".length())));
+                call.out().println("Removed " + host.name() + ".");
+            }
+            granting.remove(group);
+            var unused = session.commit();
+        } catch (IllegalArgumentException e) {
+            throw refusal(e);
+        }
+        String pending = withAuthority(
+                call, "the pool of " + group + " stays taken until 'onlink key rotate' changes the mesh key");
+        if (call.has(Options.KEEP_KEY)) {
+            call.out().println("note: " + pending);
+            return;
+        }
+        KeyJob.Result plan = plan(KeyJob.planRotation(call.has(Options.FORCE), true));
+        if (!call.has(Options.YES) && !confirm("Change the mesh key, which frees the pool of " + group + "?")) {
+            throw new ExitException(1, pending);
+        }
+        carryOut(plan);
+        try (GrantSession session = session()) {
+            if (session.granting().knows(group)) {
+                throw new ExitException(1, "a host of " + group + " has joined meanwhile; run the command again");
+            }
+        }
+        call.out().println("The pool of " + group + " is free.");
+    }
+
+    private GrantSession session() throws ConfigException, ExitException {
+        return GrantSession.open(directory.orElseThrow(), agent, call.streams().err());
+    }
+
+    private ExitException refusal(IllegalArgumentException cause) {
+        return new ExitException(1, withAuthority(call, String.valueOf(cause.getMessage())));
     }
 
     public static int forget(Invocation call) throws ConfigException, ExitException {
         boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
-        Job listed = commands.run(KeyJob.planForgetting(commands.signs()));
-        if (listed.statement.isPresent()) {
+        KeyJob.Result listed = commands.run(KeyJob.planForgetting(commands.signs()));
+        if (listed.statement().isPresent()) {
             if (!yes && !commands.confirm("Forget these hosts?")) {
                 throw new ExitException(1, "nothing was changed; to forget these hosts, confirm or add --yes");
             }
@@ -144,18 +178,18 @@ public final class KeyCommands {
         return call.written(0);
     }
 
-    private void forget(Job listed) throws ExitException {
-        var unused = run(KeyJob.forget(listed.id, approve(listed)));
+    private void forget(KeyJob.Result listed) throws ExitException {
+        var unused = run(KeyJob.forget(listed.id(), approve(listed)));
     }
 
     /** Runs a job that plans a rotation. If hosts that are gone stop it, the person at the terminal can go on without them. */
-    private Job plan(KeyJob request) throws ExitException {
-        Job job = attempt(request);
-        if (job.statement.equals(Optional.of(Transcript.HOSTS_ARE_GONE))
+    private KeyJob.Result plan(KeyJob request) throws ExitException {
+        KeyJob.Result job = attempt(request);
+        if (job.statement().equals(Optional.of(Transcript.HOSTS_ARE_GONE))
                 && call.streams().terminal()
                 && !call.has(Options.YES)) {
-            Job listed = run(KeyJob.planForgetting(signs()));
-            if (listed.statement.isPresent() && confirm("Forget these hosts, and go on without them?")) {
+            KeyJob.Result listed = run(KeyJob.planForgetting(signs()));
+            if (listed.statement().isPresent() && confirm("Forget these hosts, and go on without them?")) {
                 forget(listed);
                 return run(request);
             }
@@ -187,37 +221,56 @@ public final class KeyCommands {
         return authority.isPresent();
     }
 
-    private String approve(Job job) {
-        return authority.map(key -> key.approve(job.statement.orElseThrow())).orElse(KnownNode.NONE);
+    private String approve(KeyJob.Result job) {
+        return authority.map(key -> key.approve(job.statement().orElseThrow())).orElse(KnownNode.NONE);
     }
 
-    private void carryOut(Job plan) throws ExitException {
+    /** Changes the mesh key. The authority then frees the names and subnets of the hosts that have not got the key. */
+    private void carryOut(KeyJob.Result plan) throws ExitException {
+        GrantSession session = null;
+        try {
+            session = directory.isPresent() && directory.get().keepsList() ? session() : null;
+        } catch (ConfigException | ExitException e) {
+            warnOfList(e);
+        }
         Interruption interruption = new Interruption(call.streams().err());
-        try (interruption) {
-            var unused = run(KeyJob.rotate(plan.id, approve(plan)));
+        try (GrantSession locked = session;
+                interruption) {
+            List<Holder> unusedBefore =
+                    locked == null ? List.of() : locked.granting().unused();
+            var unused = run(KeyJob.rotate(plan.id(), approve(plan)));
+            if (locked != null) {
+                free(locked, unusedBefore);
+            }
         }
     }
 
-    private Job run(KeyJob request) throws ExitException {
+    private void free(GrantSession session, List<Holder> unusedBefore) {
+        try {
+            session.requireMembers();
+            session.refresh();
+            session.granting().meshKeyChanged(unusedBefore);
+            var unused = session.commit();
+        } catch (ExitException e) {
+            warnOfList(e);
+        }
+    }
+
+    /** A fault of the authority's list must not stop a change of the mesh key. */
+    private void warnOfList(Exception cause) {
+        call.streams().err().println("onlink: warning: this change of the key frees no grant: " + cause.getMessage());
+    }
+
+    private KeyJob.Result run(KeyJob request) throws ExitException {
         return attempt(request).orThrow();
     }
 
-    /** Starts a job, and prints its output until it ends. */
-    private Job attempt(KeyJob request) throws ExitException {
-        UUID id = agent.start(request);
-        List<String> errors = new ArrayList<>();
-        Optional<String> statement = Optional.empty();
-        int position = 0;
-        KeyJob.News news;
-        do {
-            LockSupport.parkNanos(POLL.toNanos());
-            news = agent.news(request, id, position);
-            position += news.lines();
-            errors.addAll(news.errors());
-            statement = statement.or(news::statement);
-            news.output().forEach(call.out()::println);
+    /** Runs a job, and prints its output. */
+    private KeyJob.Result attempt(KeyJob request) throws ExitException {
+        KeyJob.Result result = request.run(agent, line -> {
+            call.out().println(withAuthority(call, line));
             call.out().flush();
-        } while (!news.ended());
-        return new Job(id, statement, String.join("\n", errors));
+        });
+        return new KeyJob.Result(result.id(), result.statement(), withAuthority(call, result.error()));
     }
 }

@@ -50,7 +50,11 @@ public final class Options {
     public static final Option INVITED_AT =
             optional("", "ADDRESS", "Its node IP. Behind 1:1 NAT, its public address, together with --node-ip.");
     public static final Option RENEW =
-            optional("--renew", "", "Give a member a new grant. It keeps its node key and its subnets.");
+            optional("--renew", "", "Give a member a new grant, also before it moves. It keeps its key and subnets.");
+    public static final Option REPLACE = optional(
+            "--replace", "", "Revoke the grants of this name, and give the name and its subnets to a new host.");
+    public static final Option RENAME =
+            optional("--rename", "OLD-NAME", "Give this member the new name. It keeps its subnets.");
     public static final Option KNOWN_KEY = optional(
             "--node-key",
             "KEY",
@@ -95,7 +99,8 @@ public final class Options {
     public static final Option OVERLAPPING =
             optional("--force", "", "Join even if this host uses a network inside the mesh's overlay.");
     public static final Option BRIEF = optional("--brief", "", "Say nothing about other hosts and invitations.");
-    public static final Option MEMBER = required("", "NAME", "The name of the host.");
+    public static final Option MEMBER =
+            required("", "NAME", "The name of the host. With grants, also a group such as 'web-*'.");
     public static final Option GRANT = required("", "FILE", "The grant file.");
     public static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
 

@@ -23,12 +23,13 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The directory of an authority: its key pair, and the list of what it has granted. Grants never expire, so only that list knows which
@@ -40,6 +41,11 @@ public record AuthorityDirectory(Path path) {
 
     private static final String LIST = "grants";
     private static final String FORMAT = "# onlink grants 1";
+
+    /** Revoked and outdated grants have a file of their own, so that 0.6.0 can still use the directory. */
+    private static final String ENDED = "ended";
+
+    private static final String ENDED_FORMAT = "# onlink ended 1";
     private static final int MAX_KEY_BYTES = 8192;
     private static final int MAX_LIST_BYTES = 16 << 20;
 
@@ -116,6 +122,22 @@ public record AuthorityDirectory(Path path) {
         }
     }
 
+    /** Returns the key for a command that signs an order. */
+    public AuthorityKey usableKey() throws ExitException {
+        try {
+            return key();
+        } catch (IOException e) {
+            throw ExitException.config("--authority: " + path + " has no usable authority.key: " + IoErrors.text(e));
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns whether the directory has a list, or can get one. A key on a read-only medium may have none. */
+    public boolean keepsList() {
+        return Files.exists(path.resolve(LIST)) || Files.isWritable(path);
+    }
+
     public String publicKey() throws ExitException {
         return HostFiles.read(path.resolve(PUBLIC_KEY));
     }
@@ -136,45 +158,67 @@ public record AuthorityDirectory(Path path) {
         }
     }
 
-    /** Hold it from {@link #list} to {@link #add} or {@link #free}, so that two commands do not give out one subnet. */
+    /** Hold it from {@link #read} to {@link #write}, so that two commands do not give out one subnet. */
     public SettingsLock lock(PrintStream err) throws ExitException {
         return SettingsLock.take(path.resolve(LIST), SettingsLock.PATIENCE, err);
     }
 
-    /** The oldest entry first. A name can have several, because its earlier grants stay valid. */
-    public List<Holder> list() throws ExitException {
-        Path file = path.resolve(LIST);
-        try {
-            List<String> lines = (Files.exists(file) ? InputText.read(file, MAX_LIST_BYTES) : FORMAT)
-                    .lines()
-                    .filter(line -> !line.isBlank())
-                    .toList();
-            if (lines.indexOf(FORMAT) != 0) {
-                throw new IllegalArgumentException("it does not begin with '" + FORMAT + "'");
+    /** Reads the list. A grant that is in both files counts as valid, as after a restore or an interrupted write. */
+    public GrantList read() throws ExitException {
+        GrantList list = GrantList.empty();
+        readLines(LIST, FORMAT, line -> list.valid.add(Holder.parse(line)));
+        readLines(ENDED, ENDED_FORMAT, line -> {
+            String[] words = line.strip().split("\\s+", 3);
+            if (words.length != 3 || !words[0].matches("revoked|outdated")) {
+                throw new IllegalArgumentException("a line does not have the form STATE MESH-KEYS GRANT");
             }
-            return lines.stream().skip(1).map(Holder::parse).toList();
+            Holder grant = Holder.parse(words[2]);
+            if (words[0].equals("revoked")) {
+                list.revoked.add(new GrantList.Revoked(grant, List.of(words[1].split(",", -1))));
+            } else if (!list.valid.contains(grant)) {
+                list.outdated.add(grant);
+            }
+        });
+        return list;
+    }
+
+    private void readLines(String name, String format, Consumer<String> parser) throws ExitException {
+        Path file = path.resolve(name);
+        try {
+            List<String> lines =
+                    text(file, format).lines().filter(line -> !line.isBlank()).toList();
+            if (lines.indexOf(format) != 0) {
+                throw new IllegalArgumentException("it does not begin with '" + format + "'");
+            }
+            lines.stream().skip(1).forEach(parser);
         } catch (IOException | IllegalArgumentException e) {
             throw ExitException.config(
                     "cannot read " + file + ": " + e.getMessage() + "; correct it, or restore it from a backup");
         }
     }
 
-    /** Makes this entry the latest of its name. */
-    public void add(Holder entry) throws ExitException {
-        List<Holder> all = list();
-        if (!Granting.latest(all, entry.name()).equals(Optional.of(entry))) {
-            write(Stream.concat(all.stream().filter(one -> !one.equals(entry)), Stream.of(entry)));
+    private static String text(Path file, String format) throws IOException {
+        return Files.exists(file) ? InputText.read(file, MAX_LIST_BYTES) : format + "\n";
+    }
+
+    /** Writes the files whose content has changed. */
+    public void write(GrantList list) throws ExitException {
+        List<String> ended = new ArrayList<>();
+        list.revoked.forEach(one -> ended.add("revoked " + String.join(",", one.meshKeys()) + " " + one.grant()));
+        list.outdated.forEach(one -> ended.add("outdated - " + one));
+        writeLines(ENDED, ENDED_FORMAT, ended);
+        writeLines(LIST, FORMAT, list.valid);
+    }
+
+    private void writeLines(String name, String format, List<?> lines) throws ExitException {
+        Path file = path.resolve(name);
+        String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining("", format + "\n", ""));
+        try {
+            if (!text.equals(text(file, format))) {
+                HostFiles.writeSecret(file, text);
+            }
+        } catch (IOException e) {
+            throw ExitException.config("cannot read " + file + ": " + IoErrors.text(e));
         }
-    }
-
-    /** Call it only after all keys of the name were revoked. */
-    public void free(String name) throws ExitException {
-        write(list().stream().filter(one -> !one.name().equals(name)));
-    }
-
-    private void write(Stream<Holder> entries) throws ExitException {
-        HostFiles.writeSecret(
-                path.resolve(LIST),
-                entries.map(entry -> entry + "\n").collect(Collectors.joining("", FORMAT + "\n", "")));
     }
 }

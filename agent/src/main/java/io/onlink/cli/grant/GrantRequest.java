@@ -9,77 +9,130 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.client.AgentClient;
-import io.onlink.cli.client.Answers;
-import io.onlink.cli.client.LiveStatus;
 import io.onlink.cli.query.AgentWait;
-import io.onlink.cli.system.SettingsLock;
-import java.nio.file.Path;
+import io.onlink.core.mesh.NodeName;
+import java.io.PrintStream;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
-/** Turns the arguments of {@code onlink invite NAME ADDRESS} into a signed grant, and lists that grant in the authority's directory. */
-public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirectory authority) {
+/**
+ * This class turns the arguments of {@code onlink invite} into a signed and listed grant. If a rule of {@link Granting}
+ * refuses the grant, a method throws {@link IllegalArgumentException} and changes nothing.
+ *
+ * @param signers the public keys that the mesh trusts; empty if it does not check grants yet
+ */
+public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirectory authority, Optional<String> signers) {
     /** How long a dead host may keep its routes while a new machine answers at its address. */
     private static final Duration LINGERING = Duration.ofSeconds(90);
 
     /**
-     * The result.
+     * The authority has signed this grant.
      *
      * @param grant the content of the grant file
-     * @param key the new node key; empty for a renewal
+     * @param key the new node key; empty if the host keeps its key
      */
-    public record Issued(String name, String grant, Optional<NodeKeyPair> key) {}
+    public record Issued(Holder holder, String grant, Optional<NodeKeyPair> key) {}
 
-    /** {@code signers} are the public keys that the mesh trusts. Throws {@link IllegalArgumentException} if a rule refuses the grant. */
-    public Issued issue(Granting.Wish wish, Optional<String> signers) throws ConfigException, ExitException {
+    /** Returns whether the call is for a host that has been a member: it has --renew, --rename or --replace. */
+    public static boolean changesMember(Invocation call) throws ExitException {
+        int given = (call.has(Options.RENEW) ? 1 : 0)
+                + (call.has(Options.REPLACE) ? 1 : 0)
+                + call.values(Options.RENAME).size();
+        if (given > 1) {
+            throw ExitException.config("give only one of --renew, --rename and --replace");
+        }
+        return given == 1;
+    }
+
+    /** Handles {@code onlink invite NAME ADDRESS}, and the forced command of a join token. */
+    public Issued issue(Granting.Wish wish) throws ConfigException, ExitException {
         Optional<Ipv4> client = wish.name().endsWith("*") ? Optional.of(clientOfToken(wish)) : Optional.empty();
         if (client.isEmpty() && wish.addresses().isEmpty()) {
             throw ExitException.config("a grant is for one address; run: onlink invite NAME ADDRESS");
         }
-        SettingsLock lock = authority.lock(call.streams().err());
-        try (lock) {
-            Granting rules = rules();
-            if (call.has(Options.RENEW)) {
-                Holder host = rules.renew(
-                        wish,
-                        call.values(Options.KNOWN_KEY).stream().findFirst().map(NodeKey::parse));
-                return sign(host, host, Optional.empty(), signers);
-            }
-            NodeKeyPair key = rules.newKey(new SecureRandom());
+        try (GrantSession session = GrantSession.open(authority, agent, err())) {
+            session.requireMembers();
+            Granting granting = session.granting();
+            NodeKeyPair key = granting.newKey(new SecureRandom());
             if (client.isPresent()) {
-                Holder pool = rules.pool(wish.name(), wish.subnets());
-                return sign(rules.groupHost(pool, client.get(), key.key()), pool, Optional.of(key), signers);
+                Holder pool = granting.pool(wish.name(), wish.subnets());
+                return sign(session, granting.groupHost(pool, client.get(), key.key()), key);
             }
-            Holder host = rules.newHost(wish, key.key());
-            if (Granting.latest(rules.listed(), host.name()).isPresent()) {
-                call.streams()
-                        .err()
-                        .println("onlink: warning: the earlier grants of " + host.name()
-                                + " stay valid until 'onlink remove " + host.name() + "'");
-            }
-            return sign(host, host, Optional.of(key), signers);
+            return sign(session, decide(session, wish, key.key()), key);
         }
     }
 
-    private Issued sign(Holder host, Holder entry, Optional<NodeKeyPair> key, Optional<String> signers)
-            throws ExitException {
+    private Holder decide(GrantSession session, Granting.Wish wish, NodeKey newKey) throws ExitException {
+        Granting granting = session.granting();
+        Optional<NodeKey> given =
+                call.values(Options.KNOWN_KEY).stream().findFirst().map(NodeKey::parse);
+        if (call.has(Options.RENEW)) {
+            return granting.renew(wish, given);
+        }
+        Set<String> taken = new HashSet<>(granting.names());
+        if (!call.values(Options.RENAME).isEmpty()) {
+            String old = new NodeName(call.value(Options.RENAME, "")).text();
+            taken.remove(old);
+            NameCheck.check(wish.name(), taken, session.config(), agent);
+            return granting.rename(old, wish, given, newKey);
+        }
+        NameCheck.check(wish.name(), taken, session.config(), agent);
+        if (call.has(Options.REPLACE)) {
+            return granting.replace(wish, newKey);
+        }
+        Holder host = granting.invite(wish, newKey);
+        warnOfEarlierGrants(granting, host);
+        return host;
+    }
+
+    /** Handles {@code onlink invite --authority DIR --node-name NAME}. {@code key} is the host's new node key. */
+    public Issued issueAnywhere(Granting.Wish wish, NodeKeyPair key) throws ConfigException, ExitException {
+        try (GrantSession session = GrantSession.open(authority, agent, err())) {
+            NameCheck.check(wish.name(), session.granting().names(), session.config(), agent);
+            Holder host = session.granting().inviteAnywhere(wish, key.key());
+            warnOfEarlierGrants(session.granting(), host);
+            if (!host.narrow(session.config()).equals(host)) {
+                err().println("onlink: warning: this grant covers the subnets of all hosts; to avoid that, run:"
+                        + " onlink invite NAME ADDRESS");
+            }
+            return sign(session, host, key);
+        }
+    }
+
+    private void warnOfEarlierGrants(Granting granting, Holder host) {
+        if (granting.hasOtherKeys(host)) {
+            err().println("onlink: warning: the earlier grants of " + host.name()
+                    + " stay valid; an invitation with --replace revokes them");
+        }
+    }
+
+    /** Nothing is revoked or listed unless the authority can sign the grant. */
+    private Issued sign(GrantSession session, Holder host, NodeKeyPair newKey) throws ExitException {
         String grant = authority.sign(host.grant(), signers);
-        authority.add(entry);
-        call.streams().err().println("granted " + Prefix.joined(host.prefixes()) + " to " + host.name());
-        return new Issued(host.name(), grant, key);
+        session.granting().requireRoomForRemovals(0);
+        session.commit().stream()
+                .map(Holder::name)
+                .distinct()
+                .forEach(name -> err().println("revoked the earlier grants of " + name));
+        err().println("granted " + Prefix.joined(host.prefixes()) + " to " + host.name());
+        boolean isNew = host.key().equals(Optional.of(newKey.key()));
+        return new Issued(host, grant, isNew ? Optional.of(newKey) : Optional.empty());
     }
 
     /** The address from which the holder of a token has connected. Nothing else that the holder sends is read. */
     private Ipv4 clientOfToken(Granting.Wish wish) throws ExitException {
         String connection = call.environment().getOrDefault("SSH_CONNECTION", "");
-        if (!wish.name().matches("[\\w.-]+\\*")
+        if (!Holder.isGroup(wish.name())
                 || !connection.matches("[0-9.]+ .*")
                 || !wish.addresses().isEmpty()
                 || !wish.lans().isEmpty()
-                || call.has(Options.RENEW)) {
-            throw ExitException.config(
-                    "a group such as 'web-*' is for the forced command of an SSH key. It takes the IPv4 address of that connection, and no other option than --subnet");
+                || changesMember(call)) {
+            throw ExitException.config("a group such as 'web-*' is for the forced command of an SSH key, which"
+                    + " 'onlink token create' writes. It takes the IPv4 address of that connection, and no other option"
+                    + " than --subnet");
         }
         Ipv4 address = Ipv4.parse(connection.split(" ", 2)[0]);
         var unused = AgentWait.untilNone(
@@ -90,36 +143,7 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
         return address;
     }
 
-    private Granting rules() throws ConfigException, ExitException {
-        Optional<Answers.Settings> settings = agent.settings();
-        LiveStatus status = agent.liveStatus();
-        if (settings.isEmpty() || status.subnets().isEmpty()) {
-            throw ExitException.unavailable("the agent does not know the members yet; see 'onlink status'");
-        }
-        return ThisHost.read(settings.get().config(Path.of("/dev/null"))).granting(status, authority.list());
-    }
-
-    /** For an invitation in the form of 0.5.0, which may grant a pool around other hosts' subnets on purpose. Throws as {@link #issue} does. */
-    public void checkSubnets(Granting.Wish wish) throws ConfigException, ExitException {
-        if (wish.subnets().isEmpty()) {
-            call.streams()
-                    .err()
-                    .println(
-                            "onlink: warning: this grant covers the subnets of all hosts; to avoid that, run: onlink invite NAME ADDRESS");
-        } else if (!agent.liveStatus().subnets().isEmpty()) {
-            Granting rules = rules();
-            for (Prefix subnet : wish.subnets()) {
-                try {
-                    rules.checkSubnet(wish.name(), subnet);
-                } catch (IllegalArgumentException e) {
-                    if (rules.live().stream()
-                            .anyMatch(one -> !one.name().equals(wish.name())
-                                    && one.prefixes().stream().anyMatch(taken -> taken.contains(subnet)))) {
-                        throw e;
-                    }
-                    call.streams().err().println("onlink: warning: " + e.getMessage());
-                }
-            }
-        }
+    private PrintStream err() {
+        return call.streams().err();
     }
 }

@@ -1,287 +1,532 @@
 package io.onlink.cli.grant;
 
-import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
-import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.base.inet.PrefixLengths;
 import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
-import io.onlink.core.mesh.claim.SubnetPool;
+import io.onlink.core.mesh.grant.Grant;
+import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.feature.address.GrantReport;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides what the authority grants. A grant cannot be taken back without removing its host, so each method first checks that no other
- * name has the addresses and subnets. docs/internals/trust.md gives the rules. A refusal is an {@link IllegalArgumentException} for people.
+ * Every grant passes this class, which decides what the authority signs and revokes, and keeps the {@link GrantList}.
  *
- * @param config the settings of the authority's host
- * @param live the members that have routes, with the subnets that they own
- * @param absent the hosts that the mesh expects back
- * @param listed what the authority has granted, the oldest first
+ * <h2>The life of a grant</h2>
+ *
+ * <pre>
+ * invited    The grant is listed as valid, and holds its name and its subnets. It holds no address.
+ * in use     Its host is a member. A member holds the address that it has, or is expected back at.
+ * renewed    The same node key gets a further grant. The earlier grants stay valid.
+ * renamed    The same node key gets a grant for another name. The old name is revoked when another host needs it.
+ * replaced   The grants are revoked, and a new node key gets their subnets.
+ * retired    The host has left or was forgotten. Its grant stays valid, because the host may have kept the mesh key.
+ * revoked    The members refuse the name with that node key. The name and the subnets are free.
+ * outdated   The mesh key was changed without the holder. The name and the subnets are free.
+ * </pre>
+ *
+ * <p>The usual mistake is to take the newest entry for the true one. An invitation may never be used, and a signed
+ * grant never expires. So only the members show which grant is in use, and only a revocation or a new mesh key ends a
+ * grant. The hosts of a group such as {@code web-*} share one entry, so they use nothing up.
+ *
+ * <p>The methods change the list in memory only, and a refusal is an {@link IllegalArgumentException} with a message
+ * for people. {@link GrantSession} carries out the {@link #revocations}, and then stores the list.
  */
-public record Granting(Config config, List<Holder> live, List<Holder> absent, List<Holder> listed) {
+public final class Granting {
     /** A pool has 32 subnets, if a quarter of the overlay has room for them. */
     private static final int POOL_BITS = 5;
 
     /**
-     * What the user has asked for.
+     * Agents keep only the last {@link Exclusions#MAX_REMOVALS} removals. At most this many may happen under one mesh
+     * key, so that there is still room for the removal of stolen hosts.
+     */
+    private static final int MAX_PLANNED_REMOVALS = 200;
+
+    private final MeshFacts mesh;
+    private final GrantList list;
+    private final List<Holder> revocations = new ArrayList<>();
+
+    /**
+     * The user has asked for a grant with these values.
      *
      * @param subnets none if the authority is to choose
      */
     public record Wish(String name, List<Ipv4> addresses, List<Prefix> subnets, List<Prefix> lans) {}
 
-    static Optional<Holder> latest(List<Holder> holders, String name) {
-        return holders.stream().filter(one -> one.name().equals(name)).reduce((first, last) -> last);
+    /** Brings the list up to date with the members and the mesh keys. */
+    Granting(MeshFacts mesh, GrantList list) {
+        this.mesh = mesh;
+        this.list = list;
+        List<Holder> members = mesh.members();
+        list.revive(grant -> members.stream().anyMatch(grant::isSameHolder));
+        for (GrantList.Revoked one : List.copyOf(list.revoked)) {
+            if (Collections.disjoint(one.meshKeys(), mesh.meshKeys())) {
+                list.revoked.remove(one);
+                if (one.grant().isGroup() && hostsOf(one.grant().name()).isEmpty()) {
+                    list.valid.removeIf(named(one.grant().name()));
+                }
+            }
+        }
     }
 
-    /** A key whose placeholder no known host has. */
-    public NodeKeyPair newKey(RandomGenerator random) {
-        return Stream.generate(() -> NodeKeyPair.generate(random))
-                .filter(pair -> hasFreePlaceholder("", pair.key()))
-                .findFirst()
-                .orElseThrow();
+    /** Returns the grants that the members must refuse before the list is stored, one for each name and node key. */
+    List<Holder> revocations() {
+        return List.copyOf(revocations);
     }
 
-    /** For a host with a new key. A known name passes only at its known address, as after a failed join or a reinstallation. */
-    public Holder newHost(Wish wish, NodeKey key) {
-        refuse(
-                latest(live, wish.name),
-                any -> wish.name + " is a member; choose another name, or add --renew for a new grant of that host");
-        Optional<Holder> earlier = latest(listed, wish.name).or(() -> latest(absent, wish.name));
-        refuse(
-                earlier.filter(one -> Collections.disjoint(one.addresses(), wish.addresses)),
-                one -> "the name " + wish.name
-                        + " is taken by a host at another address; add --renew if that host has moved, or free the name: onlink remove "
-                        + wish.name);
-        return complete(
-                wish,
-                key,
-                earlier.filter(any -> wish.subnets.isEmpty())
-                        .map(Holder::prefixes)
-                        .orElse(List.of()));
+    /** Returns whether a member or a valid grant has this name. */
+    public boolean knows(String name) {
+        return names().contains(name);
     }
 
-    /** For a host that keeps its key and its prefixes. The key of an unlisted host must come from that host itself, and never from gossip alone. */
-    public Holder renew(Wish wish, Optional<NodeKey> given) {
-        NodeKey key = given.or(() -> latest(listed, wish.name).flatMap(Holder::key))
-                .orElseThrow(() -> new IllegalArgumentException("the authority has not listed " + wish.name
-                        + "; add --node-key, as 'onlink address --json' prints it on that host"));
-        List<Holder> known = Stream.concat(live.stream(), listed.stream())
-                .filter(one -> one.name().equals(wish.name))
+    /** Returns the names of the members and of the valid grants. */
+    Set<String> names() {
+        return Stream.concat(mesh.members().stream(), list.valid.stream())
+                .map(Holder::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether the host's name also has a valid grant for another node key. */
+    boolean hasOtherKeys(Holder host) {
+        return list.valid.stream().anyMatch(named(host.name()).and(one -> !one.isSameHolder(host)));
+    }
+
+    /** Returns a new node key whose placeholder no known host has. */
+    NodeKeyPair newKey(RandomGenerator random) {
+        FreeSpace space = new FreeSpace(mesh, list, any -> false);
+        NodeKeyPair pair;
+        do {
+            pair = NodeKeyPair.generate(random);
+        } while (!space.hasFreePlaceholder(pair.key()));
+        return pair;
+    }
+
+    /**
+     * Grants a name to a host with a new node key. A known name passes only at its known address, as after a failed
+     * join or a reinstallation. Its earlier grants then stay valid, so that a host that is merely off can return.
+     */
+    Holder invite(Wish wish, NodeKey key) {
+        if (mesh.isLive(wish.name)) {
+            throw new IllegalArgumentException(wish.name + " is a member; choose another name, or add --renew for a new"
+                    + " grant of that host. If it was reinstalled or has died, add --replace");
+        }
+        revokeAliases(wish.name);
+        List<Holder> earlier = Stream.concat(mesh.absent().stream(), list.valid.stream())
+                .filter(named(wish.name))
                 .toList();
-        Optional<Holder> same =
-                known.stream().filter(one -> one.key().equals(Optional.of(key))).reduce((first, last) -> last);
-        if (same.isEmpty()) {
-            throw new IllegalArgumentException(
-                    known.isEmpty()
-                            ? wish.name + " is no member; check the name, or invite that host without --renew"
-                            : wish.name
-                                    + " has another node key; if that host was reinstalled, invite it without --renew");
+        if (!earlier.isEmpty() && earlier.stream().allMatch(one -> !one.hasAny(wish.addresses))) {
+            throw new IllegalArgumentException("the name " + wish.name + " is taken by a host at another address; add"
+                    + " --renew if that host has moved, or --replace if it is gone for good");
         }
-        return complete(
-                wish,
-                key,
-                same.map(Holder::prefixes)
-                        .filter(prefixes -> !prefixes.isEmpty())
-                        .or(() -> latest(listed, wish.name).map(Holder::prefixes))
-                        .orElse(List.of()));
+        return grantNewKey(wish, key, prefixesOf(wish.name, named(wish.name)), wish.name);
     }
 
-    private Holder complete(Wish wish, NodeKey key, List<Prefix> kept) {
-        List<Prefix> prefixes = new ArrayList<>(kept);
-        for (Prefix subnet : wish.subnets) {
-            requireInOverlay(subnet);
+    /** Revokes all grants of the name, and gives the name and its subnets to a new node key at any free address. */
+    Holder replace(Wish wish, NodeKey key) {
+        Optional<Holder> member = mesh.member(wish.name);
+        boolean heard = mesh.isLive(wish.name) && !mesh.silent().contains(wish.name);
+        if (heard
+                && !member.orElseThrow().hasAny(wish.addresses)
+                && !member.get().hasPlaceholder()) {
+            throw new IllegalArgumentException(wish.name + " is running at "
+                    + member.get().addresses().get(0) + "; shut it down first, or give --renew if it is about to move");
         }
+        return takeOver(wish.name, wish, key);
+    }
+
+    private Holder takeOver(String old, Wish wish, NodeKey key) {
+        revokeAliases(old);
+        List<Prefix> kept = prefixesOf(old, named(old));
+        revokeName(old);
+        return grantNewKey(wish, key, kept, old);
+    }
+
+    private Holder grantNewKey(Wish wish, NodeKey key, List<Prefix> kept, String old) {
+        return grant(
+                wish, key, wish.subnets.isEmpty() ? kept : List.of(), named(old).or(named(wish.name)));
+    }
+
+    /** Gives a further grant to a host that keeps its name, its node key and its prefixes. */
+    Holder renew(Wish wish, Optional<NodeKey> given) {
+        if (!knows(wish.name) && list.outdated.stream().noneMatch(named(wish.name))) {
+            Optional<Holder> there = GrantList.latest(mesh.members(), one -> one.hasAny(wish.addresses));
+            throw new IllegalArgumentException(wish.name + " is no member; check the name, or "
+                    + (there.isPresent()
+                            ? "rename the host at that address with --rename "
+                                    + there.get().name() + " in place of --renew"
+                            : "invite that host without --renew"));
+        }
+        return grantAgain(wish.name, wish, keyOf(wish.name, given));
+    }
+
+    /**
+     * Gives the member {@code old} a grant for another name. The member keeps its node key, and runs on until it
+     * installs the grant. If peers would not accept that key under the new name, the member is replaced instead, and
+     * the grant is for {@code newKey}.
+     */
+    Holder rename(String old, Wish wish, Optional<NodeKey> given, NodeKey newKey) {
+        Holder member = mesh.member(old)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        old + " is no member; check the name, or invite the host without --rename"));
+        NodeKey key = keyOf(old, given);
+        Predicate<Holder> ofOtherKey = one -> !one.key().equals(Optional.of(key));
+        if (mesh.isLive(wish.name)) {
+            throw new IllegalArgumentException(wish.name + " is a member; choose another name");
+        }
+        revoke(named(wish.name).and(ofOtherKey).and(this::isAlias));
+        if (mesh.member(wish.name).isPresent()
+                || list.valid.stream().anyMatch(named(wish.name).and(ofOtherKey))) {
+            throw new IllegalArgumentException("the name " + wish.name + " is taken by a host that is not running; if"
+                    + " that host is gone for good, run 'onlink remove " + wish.name + " --keep-key' first");
+        }
+        // Behind shared NAT, the old name would keep its routes for as long as the same key answers.
+        if (member.hasPlaceholder() || mesh.removalOf(wish.name, Optional.of(key)) >= 0) {
+            return takeOver(old, wish, newKey);
+        }
+        // Otherwise an unused invitation would give the subnets to the old name too.
+        revoke(named(old).and(ofOtherKey));
+        return grantAgain(old, wish, key);
+    }
+
+    /** Returns the node key of a host that has been a member. It must be listed, or come from the user. */
+    private NodeKey keyOf(String name, Optional<NodeKey> given) {
+        Optional<NodeKey> inUse = mesh.member(name).flatMap(Holder::key);
+        List<NodeKey> listed = Stream.concat(list.outdated.stream(), list.valid.stream())
+                .filter(named(name))
+                .flatMap(one -> one.key().stream())
+                .toList();
+        if (given.isPresent()) {
+            if (!given.equals(inUse) && !listed.contains(given.get())) {
+                throw new IllegalArgumentException(
+                        name + " has another node key; if that host was reinstalled, invite it with --replace instead");
+            }
+            return given.get();
+        }
+        if (listed.isEmpty() || (inUse.isPresent() && !listed.contains(inUse.get()))) {
+            throw new IllegalArgumentException("the authority has not listed the node key of " + name
+                    + "; add --node-key, as 'onlink address --json' prints it on that host");
+        }
+        return inUse.orElse(listed.get(listed.size() - 1));
+    }
+
+    /** A running host also keeps its present addresses, so that it can install the grant before it moves. */
+    private Holder grantAgain(String old, Wish wish, NodeKey key) {
+        Predicate<Holder> ofKey = one -> one.key().equals(Optional.of(key));
+        Set<Ipv4> addresses = new LinkedHashSet<>(wish.addresses);
+        if (mesh.isLive(old) && !mesh.silent().contains(old)) {
+            mesh.member(old).orElseThrow().addresses().stream()
+                    .filter(address -> !Placeholder.RANGE.contains(address))
+                    .filter(address -> list.valid.stream().anyMatch(ofKey.and(one -> one.hasAny(List.of(address)))))
+                    .forEach(addresses::add);
+        }
+        List<Ipv4> wanted = addresses.size() <= Grant.MAX_NODE_IPS_WITH_KEY ? List.copyOf(addresses) : wish.addresses;
+        List<Prefix> kept = prefixesOf(old, ofKey);
+        if (kept.isEmpty()) {
+            // The authority's host has a new node key and no subnet after a restore.
+            kept = prefixesOf(old, named(old));
+        }
+        List<Holder> returning = list.outdated.stream().filter(ofKey).toList();
+        Holder grant = grant(
+                new Wish(wish.name, wanted, wish.subnets, wish.lans),
+                key,
+                kept,
+                named(old).or(ofKey));
+        // The invitation has the mesh key, with which the host's earlier grants work again.
+        list.valid.addAll(
+                0, returning.stream().filter(one -> !list.valid.contains(one)).toList());
+        list.outdated.removeIf(ofKey);
+        return grant;
+    }
+
+    /** Returns the prefixes of the latest chosen grant. If that grant has no subnet, the member's subnets are added. */
+    private List<Prefix> prefixesOf(String name, Predicate<Holder> which) {
+        List<Holder> grants = Stream.concat(list.outdated.stream(), list.valid.stream())
+                .filter(which)
+                .toList();
+        // A grant without a listed key was signed by hand, and may cover a range that several hosts share.
+        Optional<Holder> latest = GrantList.latest(grants, one -> one.key().isPresent());
+        List<Prefix> prefixes = new ArrayList<>();
+        latest.ifPresent(grant -> prefixes.addAll(grant.narrow(mesh.config()).prefixes()));
+        if (prefixes.stream()
+                .noneMatch(prefix -> mesh.config().overlay().stream().anyMatch(prefix::overlaps))) {
+            mesh.member(name).ifPresent(member -> prefixes.addAll(member.prefixes()));
+        }
+        return prefixes;
+    }
+
+    /** Checks, completes and lists a grant. {@code own} tests whether a member or a grant is of the same holder. */
+    private Holder grant(Wish wish, NodeKey key, List<Prefix> kept, Predicate<Holder> own) {
+        FreeSpace space = new FreeSpace(mesh, list, own);
+        List<Prefix> prefixes = prefixes(wish, kept, own);
+        Holder grant = new Holder(wish.name, Optional.of(key), addresses(wish.addresses, key, space, own), prefixes);
+        list.add(grant);
+        return grant;
+    }
+
+    private List<Prefix> prefixes(Wish wish, List<Prefix> kept, Predicate<Holder> own) {
+        FreeSpace space = new FreeSpace(mesh, list, own);
+        List<Prefix> prefixes = new ArrayList<>(kept);
+        wish.subnets.forEach(space::requireInOverlay);
         prefixes.addAll(wish.subnets);
         if (wish.subnets.isEmpty()) {
-            addMissingFamilies(wish.name, prefixes, 0);
+            space.addMissingFamilies(prefixes, 0);
         }
-        prefixes.stream().filter(this::isInOverlay).forEach(subnet -> checkSubnet(wish.name, subnet));
-        refuse(
-                wish.lans.stream().filter(this::isInOverlay).findFirst(),
-                lan -> "the LAN " + lan + " overlaps overlay-cidr; give it as --subnet");
-        prefixes.addAll(wish.lans);
-        return new Holder(wish.name, Optional.of(key), addresses(wish.name, wish.addresses, key), prefixes);
+        // A list of 0.6.0 can have one subnet under two names. Both hosts must still be able to renew.
+        Set<Prefix> granted = list.valid.stream()
+                .filter(own)
+                .flatMap(one -> one.narrow(mesh.config()).prefixes().stream())
+                .collect(Collectors.toSet());
+        for (Prefix prefix : prefixes) {
+            if (space.isInOverlay(prefix) && !prefix.isWithin(granted)) {
+                space.checkSubnet(prefix);
+            }
+        }
+        for (Prefix lan : wish.lans) {
+            if (space.isInOverlay(lan)) {
+                throw new IllegalArgumentException("the LAN " + lan + " overlaps overlay-cidr; give it as --subnet");
+            }
+            prefixes.add(lan);
+        }
+        return prefixes;
     }
 
-    /** The entry of a group such as {@code web-*}. Its hosts share one pool, so that the end of a host frees its subnet. */
+    /** A host with a private address may be behind shared NAT, so it also gets its placeholder if there is room. */
+    private List<Ipv4> addresses(List<Ipv4> wanted, NodeKey key, FreeSpace space, Predicate<Holder> own) {
+        List<Ipv4> addresses = new ArrayList<>(wanted.stream().distinct().toList());
+        for (Ipv4 address : addresses) {
+            if (mesh.live().stream().noneMatch(own.and(member -> member.hasAny(List.of(address))))) {
+                space.checkAddress(address);
+            }
+        }
+        if (addresses.size() < Grant.MAX_NODE_IPS_WITH_KEY
+                && addresses.stream().anyMatch(Ipv4::isPrivate)
+                && space.hasFreePlaceholder(key)) {
+            addresses.add(Placeholder.of(key));
+        }
+        return addresses;
+    }
+
+    /**
+     * Grants a name at any address, for {@code invite --authority DIR --node-name NAME}. Earlier grants of the name
+     * stay valid. Without a given subnet, the grant covers the whole overlay, unless another grant holds a part of it.
+     */
+    Holder inviteAnywhere(Wish wish, NodeKey key) {
+        revokeAliases(wish.name);
+        FreeSpace space = new FreeSpace(mesh, list, named(wish.name));
+        boolean divided = list.valid.stream()
+                .flatMap(one -> one.narrow(mesh.config()).prefixes().stream())
+                .anyMatch(space::isInOverlay);
+        List<Prefix> prefixes = new ArrayList<>(wish.lans);
+        if (wish.subnets.isEmpty() && !divided && mesh.config().isSet(Setting.OVERLAY_CIDR)) {
+            prefixes.addAll(mesh.config().overlay());
+        } else {
+            List<Prefix> kept = wish.subnets.isEmpty() ? prefixesOf(wish.name, named(wish.name)) : List.of();
+            prefixes.addAll(prefixes(wish, kept, named(wish.name)));
+        }
+        Holder grant = new Holder(wish.name, Optional.of(key), wish.addresses, prefixes);
+        list.add(grant);
+        return grant;
+    }
+
+    /** Lists a group such as {@code web-*}. Its hosts share one pool, so that the end of a host frees its subnet. */
     public Holder pool(String group, List<Prefix> given) {
-        List<Prefix> prefixes = new ArrayList<>(
-                given.isEmpty() ? latest(listed, group).map(Holder::prefixes).orElse(List.of()) : given);
-        given.forEach(this::requireInOverlay);
-        addMissingFamilies(group, prefixes, POOL_BITS);
-        prefixes.forEach(prefix -> checkSubnet(group, prefix));
-        return new Holder(group, Optional.empty(), List.of(), prefixes);
+        List<Holder> hosts = hostsOf(group);
+        FreeSpace space = new FreeSpace(mesh, list, named(group).or(hosts::contains));
+        given.forEach(space::requireInOverlay);
+        List<Prefix> prefixes = new ArrayList<>(given);
+        if (given.isEmpty()) {
+            GrantList.latest(list.valid, named(group)).ifPresent(earlier -> prefixes.addAll(earlier.prefixes()));
+        }
+        space.addMissingFamilies(prefixes, POOL_BITS);
+        prefixes.forEach(space::checkSubnet);
+        Holder pool = new Holder(group, Optional.empty(), List.of(), prefixes);
+        list.add(pool);
+        list.revoked.removeIf(one -> one.grant().name().equals(group));
+        return pool;
     }
 
-    /** For the holder of a token, who is trusted less than the operator. */
-    public Holder groupHost(Holder pool, Ipv4 address, NodeKey key) {
-        String name = pool.name().replace("*", key.fingerprint().substring(4, 4 + GrantReport.RANDOM_END));
-        refuse(
-                listed.stream().filter(one -> one.addresses().contains(address)).findFirst(),
-                one -> belongs(address, one));
+    /** Grants a random name of a group to the holder of a token, who is trusted less than the operator. */
+    Holder groupHost(Holder pool, Ipv4 address, NodeKey key) {
+        FreeSpace space = new FreeSpace(mesh, list, any -> false);
+        List<Ipv4> addresses = addresses(List.of(address), key, space, any -> false);
         Prefix first = pool.prefixes().get(0);
-        if (live.stream()
-                        .filter(one -> one.prefixes().stream().anyMatch(first::contains))
-                        .count()
-                >= Math.pow(2, length(first.family()) - first.length())) {
+        long used =
+                mesh.live().stream().filter(one -> one.overlaps(List.of(first))).count();
+        if (used >= Math.pow(2, space.subnetLength(first.family()) - first.length())) {
             throw new IllegalArgumentException(
                     "the pool " + first + " of " + pool.name() + " is full; give a larger one with --subnet");
         }
-        return new Holder(name, Optional.of(key), addresses(name, List.of(address), key), pool.prefixes());
+        String name = pool.name().replace("*", key.fingerprint().substring(4, 4 + GrantReport.RANDOM_END));
+        return new Holder(name, Optional.of(key), addresses, pool.prefixes());
     }
 
-    /** Refuses a subnet that another name has or may claim. */
-    public void checkSubnet(String name, Prefix subnet) {
-        refuse(
-                others(name)
-                        .filter(one -> one.prefixes().stream().anyMatch(subnet::overlaps)
-                                || one.addresses().stream().anyMatch(subnet::contains))
-                        .findFirst(),
-                one -> subnet + " is taken by " + one.name() + "; choose another subnet");
+    /** Returns the members that have a name of the group, and either a subnet of its pool or no subnet yet. */
+    public List<Holder> hostsOf(String group) {
+        List<Prefix> pool = list.valid.stream()
+                .filter(named(group))
+                .flatMap(one -> one.prefixes().stream())
+                .toList();
+        String start = group.replace("*", "");
+        return mesh.members().stream()
+                .filter(one -> one.name().startsWith(start)
+                        && one.name().length() == start.length() + GrantReport.RANDOM_END
+                        && (one.prefixes().isEmpty() || one.overlaps(pool))
+                        && list.valid.stream().noneMatch(named(one.name())))
+                .toList();
     }
 
-    /** A host with a private address may be behind shared NAT, so it also gets its placeholder. */
-    private List<Ipv4> addresses(String name, List<Ipv4> wanted, NodeKey key) {
-        for (Ipv4 address : wanted) {
-            refuse(
-                    live.stream()
-                            .filter(one ->
-                                    !one.name().equals(name) && one.addresses().contains(address))
-                            .findFirst(),
-                    one -> "the member " + one.name() + " has the address " + address + "; check the address");
-            refuse(
-                    absent.stream()
-                            .filter(one ->
-                                    !one.name().equals(name) && one.addresses().contains(address))
-                            .findFirst(),
-                    one -> belongs(address, one));
-            if (Placeholder.RANGE.contains(address)
-                    || (config.isSet(Setting.OVERLAY_CIDR) && config.overlayUnreachable()
-                                    ? config.overlay().stream()
-                                    : all().flatMap(one -> one.prefixes().stream())
-                                            .filter(this::isInOverlay))
-                            .anyMatch(prefix -> prefix.contains(address))) {
-                throw new IllegalArgumentException(address
-                        + " is an address within the mesh; give the host's address in the network between the hosts");
+    /** Revokes the listed grants of a host. For a group, it notes that the next mesh key frees the pool. */
+    public void remove(String name) {
+        if (name.endsWith("*")) {
+            list.revoked.removeIf(one -> one.grant().name().equals(name));
+            GrantList.latest(list.valid, named(name)).ifPresent(this::noteRevoked);
+        } else if (Stream.concat(list.valid.stream(), list.outdated.stream()).anyMatch(named(name))) {
+            revokeName(name);
+        }
+    }
+
+    private void revokeName(String name) {
+        if (name.equals(mesh.config().nodeName())) {
+            throw new IllegalArgumentException(name + " is this host, which has the authority; move the authority to"
+                    + " another member, and run the command there. To leave with the key: onlink reset");
+        }
+        list.revive(named(name));
+        revokeAliases(name);
+        // A list from a backup may lack the key that the member has now.
+        mesh.member(name).filter(member -> member.key().isPresent()).ifPresent(list.valid::add);
+        revoke(named(name));
+    }
+
+    /**
+     * Prepares a name for another node key. It revokes the grants that renamed hosts still have for the name, and the
+     * grants that the name's present holder has for other names.
+     */
+    private void revokeAliases(String name) {
+        revoke(one ->
+                isAlias(one) && (one.name().equals(name) || presentName(one).equals(name)));
+    }
+
+    /** Returns whether the host of this grant has another name now. */
+    private boolean isAlias(Holder grant) {
+        return !presentName(grant).equals(grant.name());
+    }
+
+    /** Returns the name under which the grant's node key is a member, or else the last name that it was granted. */
+    private String presentName(Holder grant) {
+        Optional<Holder> member = mesh.member(grant.name());
+        if (member.isPresent() && (member.get().key().isEmpty() || grant.isSameHolder(member.get()))) {
+            return grant.name();
+        }
+        return GrantList.latest(
+                        Stream.concat(list.valid.stream(), mesh.members().stream())
+                                .toList(),
+                        grant::isSameHolder)
+                .orElse(grant)
+                .name();
+    }
+
+    private void revoke(Predicate<Holder> which) {
+        List<Holder> grants = list.valid.stream().filter(which).toList();
+        list.valid.removeAll(grants);
+        for (Holder grant : grants) {
+            if (revocations.stream().noneMatch(named(grant.name()).and(grant::isSameHolder))) {
+                revocations.add(grant);
+                noteRevoked(grant);
             }
         }
-        boolean nat = wanted.stream().anyMatch(Ipv4::isPrivate) && hasFreePlaceholder(name, key);
-        return nat
-                ? Stream.concat(wanted.stream(), Stream.of(Placeholder.of(key))).toList()
-                : wanted;
     }
 
-    private static String belongs(Ipv4 address, Holder owner) {
-        return address + " belongs to " + owner.name() + "; if that host is gone, run: onlink remove " + owner.name();
+    private void noteRevoked(Holder grant) {
+        if (!mesh.meshKeys().isEmpty()) {
+            list.revoked.add(new GrantList.Revoked(grant, mesh.meshKeys()));
+        } else if (grant.isGroup()) {
+            list.valid.removeIf(named(grant.name()));
+        }
     }
 
-    private boolean hasFreePlaceholder(String name, NodeKey key) {
-        Ipv4 placeholder = Placeholder.of(key);
-        return others(name).noneMatch(one -> one.addresses().contains(placeholder));
-    }
-
-    /** Adds a free prefix for each family of the overlay that the list lacks. The first one has room for up to 2^bits subnets. */
-    private void addMissingFamilies(String name, List<Prefix> prefixes, int bits) {
-        if (!config.isSet(Setting.OVERLAY_CIDR)) {
-            if (prefixes.isEmpty()) {
-                throw new IllegalArgumentException("this mesh has no overlay-cidr to choose from; add --subnet PREFIX");
-            }
+    /**
+     * Refuses to go on if the {@link #revocations} and {@code more} other removals would bring the agents close to
+     * forgetting a revocation whose holder still has the mesh key. That holder could then claim its subnets again.
+     */
+    public void requireRoomForRemovals(int more) {
+        List<Holder> earlier = list.revoked.stream()
+                .map(GrantList.Revoked::grant)
+                .filter(grant -> !grant.isGroup() && !revocations.contains(grant))
+                .toList();
+        int added = revocations.size() + more;
+        if (earlier.isEmpty() || added == 0) {
             return;
         }
-        List<Prefix> used = others(name)
-                .flatMap(one -> Stream.concat(
-                        one.prefixes().stream(), one.addresses().stream().map(address -> Prefix.of(address, 32))))
+        int oldest = mesh.removalOf(earlier.get(0).name(), earlier.get(0).key());
+        int since = Math.max(earlier.size(), oldest < 0 ? 0 : mesh.removals().size() - oldest);
+        if (since + added > MAX_PLANNED_REMOVALS) {
+            throw new IllegalArgumentException("the mesh has had " + since + " removals with the same mesh key, and"
+                    + " agents keep only " + Exclusions.MAX_REMOVALS + "; run 'onlink key rotate' first");
+        }
+    }
+
+    /** Returns the valid grants that no member uses: those of retired and forgotten hosts, and unused invitations. */
+    public List<Holder> unused() {
+        Set<Object> inUse = new HashSet<>();
+        for (Holder member : mesh.members()) {
+            inUse.add(member.name());
+            member.key().ifPresent(inUse::add);
+        }
+        List<Holder> hosts = list.valid.stream().filter(one -> !one.isGroup()).toList();
+        // A host that was renamed a moment ago is known only by its new name.
+        hosts.stream()
+                .filter(one -> inUse.contains(one.name()))
+                .forEach(one -> one.key().ifPresent(inUse::add));
+        return hosts.stream()
+                .filter(one ->
+                        !inUse.contains(one.name()) && !inUse.contains(one.key().orElse(null)))
                 .toList();
-        for (Family family : Family.values()) {
-            List<Prefix> ranges = family.among(config.overlay());
-            Optional<Prefix> ipv4 = Family.IPV4.among(prefixes).stream()
-                    .filter(this::isInOverlay)
-                    .findFirst();
-            if (ranges.isEmpty() || family.among(prefixes).stream().anyMatch(this::isInOverlay)) {
-                continue;
-            }
-            int longest = length(family);
-            // An agent fills its IPv6 range with the last bits of its IPv4 subnet; see SubnetPool.
-            int shortest = Math.max(
-                    Math.min(longest, ranges.get(0).length() + 2),
-                    longest
-                            - ipv4.filter(any -> bits > 0)
-                                    .map(pool -> 32 - pool.length())
-                                    .orElse(bits));
-            prefixes.add(
-                    ipv4.filter(any -> ranges.get(0).length() <= longest)
-                            .map(subnet -> Prefix.of(
-                                    ranges.get(0)
-                                            .subnet(
-                                                    longest,
-                                                    Integer.toUnsignedLong(
-                                                            subnet.base().v4().bits()))
-                                            .base(),
-                                    shortest))
-                            .filter(twin -> used.stream().noneMatch(twin::overlaps))
-                            .or(() -> IntStream.rangeClosed(shortest, longest)
-                                    .mapToObj(length -> free(ranges, length, used))
-                                    .flatMap(Optional::stream)
-                                    .findFirst())
-                            .orElseThrow(
-                                    () -> new IllegalArgumentException(
-                                            ranges
-                                                    + " has no free subnet; enlarge overlay-cidr, or run 'onlink remove' for hosts that are gone")));
-        }
     }
 
-    /** All searches start at the same place, so that large blocks stay free for pools. */
-    private Optional<Prefix> free(List<Prefix> ranges, int length, List<Prefix> used) {
-        return new SubnetPool(ranges, new PrefixLengths(length, length), List.of())
-                .find(new NodeName(config.nodeName()), used);
+    /**
+     * Frees the names and subnets of the grants whose holders have not got the new mesh key.
+     *
+     * @param unusedBefore the result of {@link #unused} before the change of the key began
+     */
+    public void meshKeyChanged(List<Holder> unusedBefore) {
+        List<Holder> without = unused().stream().filter(unusedBefore::contains).toList();
+        list.valid.removeAll(without);
+        list.outdated.addAll(without);
     }
 
-    private int length(Family family) {
-        return config.autoSubnet().orElse(new PrefixLengths(24, 64)).of(family);
+    /**
+     * Lists a grant that {@code onlink authority sign} has signed as the user wished. That command needs no agent.
+     *
+     * @return the names of the other holders whose prefixes the grant overlaps
+     */
+    public static List<String> signedByHand(GrantList list, Grant grant) {
+        Optional<NodeKey> key = Stream.concat(list.outdated.stream(), list.valid.stream())
+                .flatMap(one -> one.key().stream())
+                .filter(one -> grant.nodeKey().equals(Optional.of(one.fingerprint())))
+                .findFirst();
+        Holder entry = new Holder(grant.node(), key, grant.nodeIps(), grant.subnets());
+        list.add(entry);
+        return list.valid.stream()
+                .filter(one -> !one.name().equals(entry.name()) && !one.isSameHolder(entry))
+                .filter(one -> one.overlaps(entry.prefixes()))
+                .map(Holder::name)
+                .distinct()
+                .toList();
     }
 
-    private boolean isInOverlay(Prefix prefix) {
-        return config.overlay().stream().anyMatch(prefix::overlaps);
-    }
-
-    private void requireInOverlay(Prefix subnet) {
-        if (config.overlay().stream().noneMatch(range -> range.contains(subnet))) {
-            throw new IllegalArgumentException(subnet + " is not within overlay-cidr " + config.overlay());
-        }
-    }
-
-    private Stream<Holder> all() {
-        return Stream.of(live, absent, listed).flatMap(List::stream);
-    }
-
-    /** The hosts within a group's pool count as that group. */
-    private Stream<Holder> others(String name) {
-        Set<Prefix> pools = listed.stream()
-                .filter(one -> name.endsWith("*") && one.name().equals(name))
-                .flatMap(one -> one.prefixes().stream())
-                .collect(Collectors.toSet());
-        return all().filter(one -> !one.name().equals(name))
-                .filter(one -> !one.name().startsWith(name.replace("*", ""))
-                        || one.prefixes().stream().noneMatch(prefix -> prefix.isWithin(pools)));
-    }
-
-    private static <T> void refuse(Optional<T> obstacle, Function<T, String> why) {
-        if (obstacle.isPresent()) {
-            throw new IllegalArgumentException(why.apply(obstacle.get()));
-        }
+    private static Predicate<Holder> named(String name) {
+        return one -> one.name().equals(name);
     }
 }

@@ -1,9 +1,12 @@
 package io.onlink.cli.grant;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
+import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Grant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -37,6 +40,44 @@ public record Holder(String name, Optional<NodeKey> key, List<Ipv4> addresses, L
 
     private static Stream<String> values(String word) {
         return word.equals("-") ? Stream.empty() : Stream.of(word.split(",", -1));
+    }
+
+    /** Returns whether the text is the name of a group, such as {@code web-*}. */
+    public static boolean isGroup(String text) {
+        return text.matches("[\\w.-]+\\*");
+    }
+
+    boolean isGroup() {
+        return name.endsWith("*");
+    }
+
+    /** Returns whether both have the same node key. Without keys, the names decide. */
+    boolean isSameHolder(Holder other) {
+        return key.equals(other.key) && (key.isPresent() || name.equals(other.name));
+    }
+
+    boolean hasAny(List<Ipv4> others) {
+        return !Collections.disjoint(addresses, others);
+    }
+
+    /** For a member, this returns whether the member is behind shared NAT. */
+    boolean hasPlaceholder() {
+        return addresses.stream().allMatch(Placeholder.RANGE::contains);
+    }
+
+    boolean overlaps(List<Prefix> others) {
+        return prefixes.stream().anyMatch(prefix -> others.stream().anyMatch(prefix::overlaps));
+    }
+
+    /**
+     * Leaves out the prefixes of a host that cover a whole range of the overlay. Such a grant lets its host choose any
+     * subnet, so it holds none.
+     */
+    Holder narrow(Config config) {
+        List<Prefix> parts = prefixes.stream()
+                .filter(prefix -> isGroup() || config.overlay().stream().noneMatch(prefix::contains))
+                .toList();
+        return parts.size() == prefixes.size() ? this : new Holder(name, key, addresses, parts);
     }
 
     /** Throws {@link IllegalArgumentException} if a grant cannot have these values. */

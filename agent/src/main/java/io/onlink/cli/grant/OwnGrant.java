@@ -5,18 +5,15 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
-import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.SettingsEdit;
-import io.onlink.cli.system.SettingsLock;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.state.NodeKeyFile;
-import io.onlink.feature.address.GrantReport;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -33,11 +30,13 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
         ThisHost host = ThisHost.read(config);
         NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
         try {
-            Holder own = new Granting(config, List.of(), List.of(), List.of()).newHost(wish(host), key.key());
-            Grant grant = own.grant();
+            GrantList list = GrantList.empty();
+            Grant grant = new Granting(MeshFacts.ofNewMesh(config), list)
+                    .invite(wish(host), key.key())
+                    .grant();
             NodeKeyFile.write(config.stateDir(), config.nodeName(), key);
             create(authority);
-            authority.add(own);
+            authority.write(list);
             HostFiles.writePublic(settings.fileOf(Setting.GRANT), authority.sign(grant, Optional.empty()));
         } catch (IOException e) {
             throw ExitException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
@@ -59,20 +58,21 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
         if (!authority.exists()) {
             create(authority);
         } else if (config.grant().isEmpty()
-                && !authority.list().stream().map(Holder::key).allMatch(host.key()::equals)) {
+                && !authority.read().valid.stream().map(Holder::key).allMatch(host.key()::equals)) {
             throw authority.leftOver();
         }
-        SettingsLock lock = authority.lock(out);
-        try (lock) {
+        try {
             if (host.key().isEmpty()) {
                 // A restored backup has no node key.
                 NodeKeyFile.write(config.stateDir(), config.nodeName(), NodeKeyPair.generate(new SecureRandom()));
                 host = ThisHost.read(config);
             }
-            Holder own = host.granting(AgentClient.at(config.location()).liveStatus(), authority.list())
-                    .renew(wish(host), host.key());
-            String grant = authority.sign(own.grant(), Optional.of(trusted(config, authority.publicKey())));
-            authority.add(own);
+            String grant;
+            try (GrantSession session = GrantSession.open(authority, AgentClient.at(config.location()), config, out)) {
+                Holder own = session.granting().renew(wish(host), host.key());
+                grant = authority.sign(own.grant(), Optional.of(trusted(config, authority.publicKey())));
+                var unused = session.commit();
+            }
             return install(config, grant, authority.publicKey());
         } catch (IOException e) {
             throw ExitException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
@@ -108,7 +108,8 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
     }
 
     /**
-     * Stores a grant for this host's present node key. The agent needs a restart if it returns true.
+     * Stores a grant for this host's present node key. If the grant has another name, the host gets that name. The
+     * agent needs a restart if it returns true.
      *
      * @throws ExitException if the agent could not run with that grant
      */
@@ -117,18 +118,30 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
         Authority.Verdict verdict = Authority.parse(signers).verify(GrantToken.parse(grant));
         Grant granted = verdict.grant();
         ThisHost host = ThisHost.read(config);
-        String problem = granted == null ? verdict.problem() : host.excess(granted);
-        if (granted != null && !granted.nodeKey().equals(host.key().map(NodeKey::fingerprint))) {
-            throw ExitException.config(
-                    "the new grant is for another node key. If this host has lost its key, run 'onlink remove "
-                            + config.nodeName()
-                            + "' on the authority's host, and invite without --renew\nNothing was changed.");
-        } else if (!problem.isEmpty()) {
-            throw ExitException.config("the new grant does not fit this host: " + problem + "; "
-                    + GrantReport.renewal(config, host.nodeIp(), host.publicIp()) + "\nNothing was changed.");
+        if (granted == null) {
+            throw unfit(verdict.problem(), host);
+        }
+        Optional<NodeKeyPair> key = storedKey(config);
+        Optional<String> fingerprint = key.map(pair -> pair.key().fingerprint());
+        if (key.isEmpty() || !granted.nodeKey().equals(fingerprint)) {
+            throw ExitException.config("the new grant is for another node key; if it was meant for this host, "
+                    + (key.isPresent()
+                                    && (config.grant().isEmpty()
+                                            || presentKey(config, signers).equals(fingerprint))
+                            ? host.advice().renewal(key.get().key())
+                            : host.advice().replacement())
+                    + "\nNothing was changed.");
+        }
+        String problem = host.excess(granted, key.get().key());
+        if (!problem.isEmpty()) {
+            throw unfit(problem, host);
         }
         Path file = config.grant().orElse(settings.fileOf(Setting.GRANT));
         boolean changed = HostFiles.update(file, grant) || config.grant().isEmpty();
+        if (host.key().isEmpty() || !granted.node().equals(config.nodeName())) {
+            rename(config, granted.node(), key.get());
+            changed = true;
+        }
         if (config.authority().isEmpty()) {
             HostFiles.update(settings.fileOf(Setting.AUTHORITY), signers);
         }
@@ -145,5 +158,42 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
             out.println("When all hosts have a grant, run: onlink set authority=" + settings.fileOf(Setting.AUTHORITY));
         }
         return changed;
+    }
+
+    /** Gives this host the name of its new grant, and stores its node key under that name. */
+    public void rename(Config config, String name, NodeKeyPair key) throws ConfigException, ExitException {
+        try {
+            NodeKeyFile.write(config.stateDir(), name, key);
+        } catch (IOException e) {
+            throw ExitException.config("cannot write to " + config.stateDir() + ": " + IoErrors.text(e));
+        }
+        SettingsEdit edit = new SettingsEdit(settings.file(), Map.of(Setting.NODE_NAME.key(), List.of(name)));
+        var unused = edit.after(Map.of());
+        edit.apply();
+        out.println("this host now has the name " + name);
+    }
+
+    private static ExitException unfit(String problem, ThisHost host) {
+        return ExitException.config("the new grant does not fit this host: " + problem + "; "
+                + host.advice().renewal() + "\nNothing was changed.");
+    }
+
+    private static Optional<NodeKeyPair> storedKey(Config config) throws ExitException {
+        try {
+            return NodeKeyFile.readAny(config.stateDir());
+        } catch (IOException e) {
+            throw ExitException.config("cannot read the node key in " + config.stateDir() + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** Returns the fingerprint of the node key that this host's present grant names. */
+    private static Optional<String> presentKey(Config config, String signers) {
+        try {
+            GrantToken token = GrantToken.parse(HostFiles.read(config.grant().orElseThrow()));
+            Grant present = Authority.parse(signers).verify(token).grant();
+            return present == null ? Optional.empty() : present.nodeKey();
+        } catch (ExitException | IllegalArgumentException unreadable) {
+            return Optional.empty();
+        }
     }
 }

@@ -14,21 +14,14 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.LiveStatus;
 import io.onlink.cli.query.DoctorChecks;
-import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Grant;
-import io.onlink.core.state.FactsFile;
-import io.onlink.core.state.ListFile;
 import io.onlink.core.state.NodeKeyFile;
 import io.onlink.core.state.NodeStateFile;
-import io.onlink.core.state.PeerCacheFile;
-import io.onlink.core.state.StateDirectory;
+import io.onlink.feature.address.GrantAdvice;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -41,18 +34,22 @@ import java.util.stream.Stream;
 public record ThisHost(
         Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp, Optional<NodeKey> key, List<Prefix> subnets) {
     public static ThisHost read(Config config) throws ExitException {
-        Optional<Ipv4> known = config.nodeIp()
-                .or(() -> AgentClient.at(config.location()).liveStatus().nodeIp());
+        return read(
+                config,
+                config.nodeIp().isPresent()
+                        ? LiveStatus.NONE
+                        : AgentClient.at(config.location()).liveStatus());
+    }
+
+    static ThisHost read(Config config, LiveStatus status) throws ExitException {
+        Optional<Ipv4> known = config.nodeIp().or(status::nodeIp);
         Ipv4 nodeIp = (known.isPresent() ? known : DoctorChecks.nodeIp(config))
                 .orElseThrow(() -> ExitException.config("this host has no route to other hosts; give --node-ip"));
         try {
             return new ThisHost(
                     config,
                     nodeIp,
-                    config.publicIp()
-                            .or(() -> new FactsFile(StateDirectory.of(config.stateDir()))
-                                    .publicIp(nodeIp)
-                                    .filter(any -> config.autoPublicIp())),
+                    GrantAdvice.of(config, nodeIp).publicIp(),
                     NodeKeyFile.read(config.stateDir(), config.nodeName()).map(NodeKeyPair::key),
                     config.autoSubnet().isPresent()
                             ? new NodeStateFile(config.stateDir(), new NodeName(config.nodeName())).subnets()
@@ -102,41 +99,18 @@ public record ThisHost(
                 subnets);
     }
 
-    /** What the grant lacks for this host; empty if it fits. */
-    String excess(Grant grant) {
+    /** Returns what the grant lacks for this host, whatever name it has; empty if it fits. */
+    String excess(Grant grant, NodeKey ownKey) {
         String excess = grant.excess(
-                config.nodeName(),
+                grant.node(),
                 nodeIp,
-                Stream.concat(subnets.stream(), config.lans().stream()).toList(),
-                key);
+                Stream.concat(subnets.stream(), config.lans().stream()).toList());
         return excess.isEmpty() && config.sharedNat()
-                ? grant.excess(config.nodeName(), Placeholder.of(key.orElseThrow()), List.of())
+                ? grant.excess(grant.node(), Placeholder.of(ownKey), List.of())
                 : excess;
     }
 
-    /** The rules for further grants, with the members that the running agent reports. */
-    Granting granting(LiveStatus status, List<Holder> listed) {
-        Map<NodeName, Advertisement> claims = new HashMap<>();
-        PeerCacheFile.read(config.stateDir()).forEach(claim -> claims.put(claim.name(), claim));
-        List<Holder> live = new ArrayList<>(List.of(holder()));
-        for (LiveStatus.Host peer : status.peers()) {
-            Optional<Advertisement> claim = Optional.ofNullable(claims.get(peer.name()));
-            // Many homes use the same private address, so a host behind shared NAT has only its placeholder.
-            boolean shared = peer.behindNat()
-                    || claim.filter(Advertisement::isBehindSharedNat).isPresent();
-            live.add(new Holder(
-                    peer.name().text(),
-                    claim.flatMap(Advertisement::key),
-                    Stream.concat(
-                                    Stream.of(peer.nodeIp()).filter(any -> !shared),
-                                    claim.map(Advertisement::publicIp).stream())
-                            .toList(),
-                    peer.subnets()));
-        }
-        List<Holder> absent = ListFile.reserved(StateDirectory.of(config.stateDir())).last().stream()
-                .map(one ->
-                        new Holder(one.owner().text(), Optional.empty(), List.of(one.nodeIp()), List.of(one.subnet())))
-                .toList();
-        return new Granting(config, live, absent, listed);
+    GrantAdvice advice() {
+        return new GrantAdvice(config, nodeIp, publicIp);
     }
 }

@@ -85,6 +85,8 @@ public final class JoinCommand {
             if (rejoin.run(relation)) {
                 host.agentRestarts();
             }
+            // The invitation may have renamed this host.
+            config = settings.stored();
         } else {
             throw occupied("this host already has settings", settings);
         }
@@ -100,7 +102,7 @@ public final class JoinCommand {
     private static void fitGrant(Invitation invitation, HostSettings settings) throws ConfigException, ExitException {
         if (invitation.isRenewal()) {
             throw ExitException.config(
-                    "the invitation only renews the grant of a member; invite this host without --renew");
+                    "the invitation only renews the grant of a member; invite this host with --replace instead");
         }
         Grant grant = invitation.verified().orElse(null);
         if (grant == null || settings.has(Setting.NODE_IP)) {

@@ -132,9 +132,12 @@ final class Rejoin {
         if (former) {
             beginChange();
             keys.replace(out);
+            takeGrantedName();
         }
         NatCheck nat = askMembers();
-        renewGrant(nat);
+        if (!former) {
+            renewGrant(nat);
+        }
         List<Ipv4> seen = nat.seen().stream()
                 .map(Sighting::address)
                 .filter(Ipv4::isPublic)
@@ -143,6 +146,15 @@ final class Rejoin {
                 && config.publicIp().filter(fixed -> !seen.contains(fixed)).isPresent();
         if (isOut || former || neverJoined || wrong || !facts.get(Fact.ALONE).isEmpty()) {
             follow(nat, wrong);
+        }
+    }
+
+    /** A host that was removed may be invited under another name. Its agent starts only with the name of its grant. */
+    private void takeGrantedName() throws ConfigException, ExitException {
+        String name = invitation.verified().map(Grant::node).orElse(config.nodeName());
+        Optional<NodeKeyPair> key = invitation.extras().nodeKey();
+        if (key.isPresent() && config.grant().isPresent() && !name.equals(config.nodeName())) {
+            new OwnGrant(settings, out).rename(config, name, key.get());
         }
     }
 

@@ -1,9 +1,7 @@
 package io.onlink.feature.address;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ip;
-import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
@@ -14,8 +12,6 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
@@ -23,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Says where grants do not do what the user expects: this host's grant lacks something, or a member's grant allows too much. */
@@ -40,21 +35,6 @@ public final class GrantReport implements Subsystem {
         this.config = config;
         this.authority = authority;
         this.self = self;
-    }
-
-    /** The advice with the line that gives this host a grant for its present settings and these addresses. */
-    public static String renewal(Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp) {
-        if (Files.isDirectory(Path.of(config.text(Setting.CONFIG)).resolveSibling("authority"))) {
-            return "run here: onlink init --grants";
-        }
-        Ipv4 address = publicIp.orElse(nodeIp);
-        String invite = "onlink invite " + config.nodeName() + " " + address + " --renew"
-                + (address.equals(nodeIp) ? "" : " --node-ip " + nodeIp)
-                + config.subnets().stream().map(subnet -> " --subnet " + subnet).collect(Collectors.joining())
-                + config.lans().stream().map(lan -> " --lan " + lan).collect(Collectors.joining());
-        return config.sharedNat()
-                ? "run here: ssh root@AUTHORITY-HOST " + invite + " | onlink join"
-                : "run on the authority's host: " + invite + " | ssh root@" + address + " onlink join";
     }
 
     @Override
@@ -78,10 +58,11 @@ public final class GrantReport implements Subsystem {
         if (!missing.isEmpty()) {
             to.problem(Code.GRANT
                     .note("this host cannot use " + Prefix.joined(missing) + ", because its grant lacks that")
-                    .advise(renewal(
-                            config,
-                            self.privateIp(),
-                            Optional.of(self.publicIp()).filter(any -> !config.sharedNat()))));
+                    .advise(new GrantAdvice(
+                                    config,
+                                    self.privateIp(),
+                                    config.sharedNat() ? Optional.empty() : Optional.of(self.publicIp()))
+                            .renewal()));
         }
         List<NodeName> wide = config.access() == Config.AccessMode.OFF
                 ? List.of()
@@ -92,7 +73,8 @@ public final class GrantReport implements Subsystem {
             to.problem(Code.ACCESS
                     .note("the access rules do not stop a hostile member: the grants of " + Problem.some(wide)
                             + " cover other hosts' subnets, or name no node key")
-                    .advise("run 'onlink remove NAME' for each of them, and then 'onlink invite NAME ADDRESS'"));
+                    .advise("to give each of them a new grant, which interrupts its traffic, run on the authority's"
+                            + " host: onlink invite NAME ADDRESS --replace | ssh root@ADDRESS onlink join"));
         }
     }
 

@@ -3,6 +3,7 @@ package io.onlink.cli.grant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,19 +50,16 @@ class GrantingTest {
     }
 
     private Granting rules() throws ConfigException {
+        return rules("--subnet=auto", "--overlay-cidr=10.50.0.0/16,fd42::/48", "--overlay-unreachable");
+    }
+
+    private Granting rules(String... settings) throws ConfigException {
+        List<String> flags = new ArrayList<>(List.of("--config=/dev/null", "--node-name=a"));
+        flags.addAll(List.of(settings));
+        Config config = FreshHost.reader().read(flags, Map.of());
         return new Granting(
-                FreshHost.reader()
-                        .read(
-                                List.of(
-                                        "--config=/dev/null",
-                                        "--node-name=a",
-                                        "--subnet=auto",
-                                        "--overlay-cidr=10.50.0.0/16,fd42::/48",
-                                        "--overlay-unreachable"),
-                                Map.of()),
-                live,
-                absent,
-                listed);
+                new MeshFacts(config, live, Set.of(), absent, List.of(), List.of("0195eade")),
+                new GrantList(listed, List.of(), List.of()));
     }
 
     /** The kind of request, its name, address and prefix, and the result. */
@@ -91,12 +88,12 @@ class GrantingTest {
             with-key | db      | 192.0.2.9  |                 | db has another node key
             with-key | web-9   | 192.0.2.9  |                 | web-9 is no member
             with-key | web-9   | 192.0.2.9  | 10.50.7.0/24    | web-9 is no member
-            renew    | db      | 192.0.2.4  |                 | belongs to off
+            renew    | db      | 192.0.2.4  |                 | off is gone, and is expected back
             token    | web-*   | 192.0.2.9  |                 | [10.50.0.0/23, fd42::/55]
             token    | job-*   | 192.0.2.9  |                 | [10.50.32.0/19, fd42:0:0:2000::/51]
             token    | web-*   | 192.0.2.3  |                 | the member old has the address
-            token    | web-*   | 192.0.2.4  |                 | belongs to off
-            token    | web-*   | 192.0.2.5  |                 | belongs to invited
+            token    | web-*   | 192.0.2.4  |                 | off is gone, and is expected back
+            token    | web-*   | 192.0.2.5  |                 | [10.50.0.0/23, fd42::/55]
             token    | web-*   | 10.50.98.2 |                 | an address within the mesh
             token    | d*      | 192.0.2.9  | 10.50.98.0/24   | taken by db
             """)
@@ -111,12 +108,12 @@ class GrantingTest {
         String result;
         try {
             Holder granted = switch (kind) {
-                case "new" -> rules().newHost(wish, NEW);
+                case "new" -> rules().invite(wish, NEW);
                 case "with-key" -> rules().renew(wish, Optional.of(OLD));
                 case "token" -> rules().groupHost(rules().pool(name, given), Ipv4.parse(address), NEW);
                 default -> rules().renew(wish, Optional.empty());
             };
-            assertThat(granted.addresses()).isEqualTo(wish.addresses());
+            assertThat(granted.addresses()).containsAll(wish.addresses());
             result = granted.prefixes().toString();
         } catch (IllegalArgumentException e) {
             result = e.getMessage();
@@ -125,24 +122,88 @@ class GrantingTest {
     }
 
     @Test
-    void thousandHostsInARowShareOnePool(@TempDir Path directory) throws Exception {
-        AuthorityDirectory authority = new AuthorityDirectory(directory);
-        Granting rules = rules();
-        Set<String> names = new HashSet<>();
-        for (int i = 0; i < 1000; i++) {
-            Holder pool = rules.pool("web-*", List.of());
-            String name = rules.groupHost(pool, new Ipv4(0xac100001 + i), key(100 + i))
-                    .name();
-            authority.add(pool);
-            names.add(name);
-            live.set(2, Holder.parse(name + " - - 10.50." + i % 2 + ".0/24"));
-        }
-        assertThat(names).hasSize(1000).allMatch(name -> name.startsWith("web-"));
-        assertThat(directory.resolve("grants")).hasContent("# onlink grants 1\nweb-* - - 10.50.0.0/23,fd42::/55\n");
+    void fullPoolIsNamed() {
+        live.addAll(holders("web-00000000 - - 10.50.0.0/24", "web-00000001 - - 10.50.1.0/24"));
 
-        live.add(Holder.parse("web-x - - 10.50.0.0/24"));
-        assertThatThrownBy(() -> rules.groupHost(rules.pool("web-*", List.of()), Ipv4.parse("192.0.2.9"), NEW))
+        assertThatThrownBy(() -> rules().groupHost(rules().pool("web-*", List.of()), Ipv4.parse("192.0.2.9"), NEW))
                 .hasMessageContaining("is full");
+    }
+
+    @Test
+    void memberRenewsAlthoughAListOf060HasItsSubnetUnderTwoNames() throws ConfigException {
+        listed.add(Holder.parse("twin " + key(5) + " 192.0.2.6 10.50.98.0/24"));
+
+        assertThat(rules().renew(wish("db", "192.0.2.2"), Optional.empty()).prefixes())
+                .contains(Prefix.parse("10.50.98.0/24"));
+    }
+
+    @Test
+    void renewalKeepsNoAddressThatOnlyGossipShows() throws ConfigException {
+        live.set(1, Holder.parse("db " + DB + " 192.0.2.2,192.0.2.66 10.50.98.0/24"));
+
+        assertThat(rules().renew(wish("db", "192.0.2.9"), Optional.empty()).addresses())
+                .hasToString("[192.0.2.2, 192.0.2.9]");
+    }
+
+    @Test
+    void renewalTakesNoKeyThatOnlyGossipShows() {
+        live.set(1, Holder.parse("db " + NEW + " 192.0.2.2 10.50.98.0/24"));
+
+        assertThatThrownBy(() -> rules().renew(wish("db", "192.0.2.2"), Optional.empty()))
+                .hasMessageContaining("add --node-key");
+    }
+
+    @Test
+    void replacementAlsoRevokesAKeyThatABackupOfTheListLacks() throws ConfigException {
+        live.set(1, Holder.parse("db " + OLD + " 192.0.2.2 10.50.98.0/24"));
+        live.remove(2);
+        Granting rules = rules();
+
+        rules.replace(wish("db", "192.0.2.2"), NEW);
+
+        assertThat(rules.revocations()).map(one -> one.key().orElseThrow()).containsExactly(DB, OLD);
+    }
+
+    @Test
+    void hostBehindSharedNatIsRenamedWithANewKey() throws ConfigException {
+        live.set(1, Holder.parse("db " + DB + " " + Placeholder.of(DB) + " 10.50.98.0/24"));
+        Granting rules = rules();
+
+        Holder renamed = rules.rename("db", wish("home", "192.168.1.10"), Optional.empty(), NEW);
+
+        assertThat(renamed.key()).contains(NEW);
+        assertThat(renamed.prefixes()).contains(Prefix.parse("10.50.98.0/24"));
+        assertThat(rules.revocations()).map(Holder::name).containsExactly("db");
+    }
+
+    @Test
+    void olderFormCoversTheOverlayOnlyWhileNoGrantHoldsAPartOfIt() throws ConfigException {
+        assertThat(rules().inviteAnywhere(wish("x", "192.0.2.9"), NEW).prefixes())
+                .hasToString("[10.50.102.0/24, fd42:0:0:6600::/64]");
+
+        listed.clear();
+        listed.add(Holder.parse("a - 192.0.2.1 10.50.0.0/16"));
+        assertThat(rules().inviteAnywhere(wish("x", "192.0.2.9"), NEW).prefixes())
+                .hasToString("[10.50.0.0/16, fd42::/48]");
+        assertThat(rules().invite(wish("y", "192.0.2.8"), NEW).prefixes()).contains(Prefix.parse("10.50.101.0/24"));
+    }
+
+    private static Granting.Wish wish(String name, String address) {
+        return new Granting.Wish(name, List.of(Ipv4.parse(address)), List.of(), List.of());
+    }
+
+    @Test
+    void endedGrantsAreReadAsTheyWereWritten(@TempDir Path directory) throws Exception {
+        String ended = "# onlink ended 1\nrevoked 0195eade,d2ccea7d b " + OLD + " 192.0.2.3 10.50.99.0/24\n"
+                + "outdated - c " + NEW + " 192.0.2.4 10.50.100.0/24\n";
+        Files.writeString(directory.resolve("ended"), ended);
+        GrantList list = new AuthorityDirectory(directory).read();
+        assertThat(list.revoked).map(GrantList.Revoked::meshKeys).containsExactly(List.of("0195eade", "d2ccea7d"));
+        assertThat(list.outdated).map(Holder::name).containsExactly("c");
+
+        new AuthorityDirectory(directory.resolve("copy")).write(list);
+
+        assertThat(directory.resolve("copy/ended")).hasContent(ended);
     }
 
     @Test
@@ -151,7 +212,7 @@ class GrantingTest {
         assertThat(rules().renew(home, Optional.empty()).addresses()).contains(Placeholder.of(DB));
 
         live.add(Holder.parse("home - " + Placeholder.of(DB) + " -"));
-        assertThat(rules().renew(home, Optional.empty()).addresses()).isEqualTo(home.addresses());
+        assertThat(rules().renew(home, Optional.empty()).addresses()).doesNotContain(Placeholder.of(DB));
         assertThat(rules().newKey(new SplittableRandom(1)).key()).isNotEqualTo(DB);
     }
 
@@ -159,17 +220,12 @@ class GrantingTest {
     void listOfAnotherFormatIsNotTakenForEmpty(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("grants"), "# onlink grants 2\n");
 
-        assertThatThrownBy(new AuthorityDirectory(directory)::list).hasMessageContaining("does not begin with");
+        assertThatThrownBy(new AuthorityDirectory(directory)::read).hasMessageContaining("does not begin with");
     }
 
     @Test
     void meshWithoutAnOverlayNeedsAGivenSubnet() throws ConfigException {
-        Granting rules = new Granting(
-                FreshHost.reader()
-                        .read(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.50.97.0/24"), Map.of()),
-                live,
-                absent,
-                listed);
+        Granting rules = rules("--subnet=10.50.97.0/24");
 
         assertThatThrownBy(() -> rules.pool("job-*", List.of())).hasMessageContaining("add --subnet");
     }

@@ -1,0 +1,119 @@
+package io.onlink.cli.grant;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.Answers;
+import io.onlink.cli.client.KeyJob;
+import io.onlink.cli.client.LiveStatus;
+import io.onlink.cli.system.SettingsLock;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A session lets one command at a time change the authority's list. It holds the list's lock, gives the command a
+ * {@link Granting} with the present facts of the mesh, and stores the result.
+ */
+public final class GrantSession implements AutoCloseable {
+    private final AuthorityDirectory authority;
+    private final AgentClient agent;
+    private final SettingsLock lock;
+    private final GrantList list;
+    private MeshFacts mesh;
+    private Granting granting;
+    private boolean complete;
+
+    private GrantSession(AuthorityDirectory authority, AgentClient agent, SettingsLock lock, Config config)
+            throws ExitException {
+        this.authority = authority;
+        this.agent = agent;
+        this.lock = lock;
+        this.list = authority.read();
+        this.mesh = readMesh(config);
+        this.granting = new Granting(mesh, list);
+    }
+
+    /** Opens a session with the settings of the running agent. {@code err} gets a line if another command runs. */
+    public static GrantSession open(AuthorityDirectory authority, AgentClient agent, PrintStream err)
+            throws ConfigException, ExitException {
+        Answers.Settings settings = agent.settings().orElseThrow(GrantSession::notReady);
+        return open(authority, agent, settings.config(Path.of("/dev/null")), err);
+    }
+
+    /** Opens a session for a host with these settings. The agent need not be running. */
+    static GrantSession open(AuthorityDirectory authority, AgentClient agent, Config config, PrintStream err)
+            throws ExitException {
+        SettingsLock lock = authority.lock(err);
+        try {
+            return new GrantSession(authority, agent, lock, config);
+        } catch (ExitException | RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    private MeshFacts readMesh(Config config) throws ExitException {
+        LiveStatus status = agent.liveStatus();
+        complete = !status.subnets().isEmpty();
+        return MeshFacts.read(ThisHost.read(config, status), status);
+    }
+
+    private static ExitException notReady() {
+        return ExitException.unavailable("the agent does not know the members yet; see 'onlink status'");
+    }
+
+    public Granting granting() {
+        return granting;
+    }
+
+    Config config() {
+        return mesh.config();
+    }
+
+    /** Fails unless the agent has joined the mesh. Before that, a member could be mistaken for a retired host. */
+    public void requireMembers() throws ExitException {
+        if (!complete) {
+            throw notReady();
+        }
+    }
+
+    /** Reads the facts of the mesh again, after a change of the mesh key. */
+    public void refresh() throws ExitException {
+        mesh = readMesh(mesh.config());
+        requireMembers();
+        granting = new Granting(mesh, list);
+    }
+
+    /**
+     * Makes the members refuse the revoked grants, and then stores the list. If the command ends in between, the list
+     * still holds their names and subnets, and the command can be repeated. Call this method at most once.
+     *
+     * @return the revoked grants
+     */
+    public List<Holder> commit() throws ExitException {
+        for (Holder grant : granting.revocations()) {
+            Ipv4 address =
+                    grant.addresses().isEmpty() ? Ipv4.ANY : grant.addresses().get(0);
+            revoke(new KnownNode(new NodeName(grant.name()), address, grant.key(), KnownNode.Granted.OWN_KEY, 0));
+        }
+        authority.write(list);
+        return granting.revocations();
+    }
+
+    /** Makes the members refuse a host, whether or not they know it. */
+    public void revoke(KnownNode node) throws ExitException {
+        Removal removal = new Removal(node, authority.usableKey().approve(Removal.statement(node)));
+        var unused = KeyJob.revoke(removal).run(agent, line -> {}).orThrow();
+    }
+
+    @Override
+    public void close() throws ExitException {
+        lock.close();
+    }
+}
