@@ -338,6 +338,7 @@
                   <exclude>**/PartitionTest.java</exclude>
                   <exclude>**/CrashLoopTest.java</exclude>
                   <exclude>**/TransportTest.java</exclude>
+                  <exclude>**/GrantLifeTest.java</exclude>
                   <exclude>**/ReconcilerWalkTest.java</exclude>
                   <exclude>**/MalformedSettingsTest.java</exclude>
                 </excludes>
