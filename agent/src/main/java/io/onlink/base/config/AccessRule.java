@@ -41,6 +41,14 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
             return new Hosts(text, Optional.empty());
         }
 
+        /** Parses the TO of a rule. It can be longer than a node name, because a service has the ending .onlink. */
+        static Hosts parseTarget(String text) {
+            Hosts target = new Hosts(text, Optional.empty());
+            boolean isService =
+                    text.matches("[A-Za-z0-9._-]+") && target.service().isPresent();
+            return isService ? target : parse(text);
+        }
+
         /** The host with this name. Empty if a rule would read the name as an address. */
         public static Optional<Hosts> named(String name) {
             return Ip.isMeant(name) ? Optional.empty() : Optional.of(new Hosts(name, Optional.empty()));
@@ -162,7 +170,7 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
             String protocol = parts.group(1).contains("/")
                     ? ""
                     : ValueParser.lower(first.ports().protocol()) + "/";
-            Hosts to = parts.group(2) == null ? first.to() : Hosts.parse(parts.group(2));
+            Hosts to = parts.group(2) == null ? first.to() : Hosts.parseTarget(parts.group(2));
             AccessRule second = new AccessRule(first.from(), Ports.parse(protocol + parts.group(1)), to);
             throw new IllegalArgumentException("'" + text + "' is only a port; each port needs its own rule: "
                     + (first.to().equals(Hosts.ALL) ? new AccessRule(first.from(), first.ports(), to) : first)
@@ -182,7 +190,7 @@ public record AccessRule(Hosts from, Ports ports, Hosts to) {
             }
             Ports ports = Ports.parse(parts[0].substring(colon + 1));
             Hosts from = Hosts.parse(parts[0].substring(0, colon));
-            AccessRule rule = new AccessRule(from, ports, parts.length == 1 ? Hosts.ALL : Hosts.parse(parts[1]));
+            AccessRule rule = new AccessRule(from, ports, parts.length == 1 ? Hosts.ALL : Hosts.parseTarget(parts[1]));
             if (Stream.of(Family.values()).noneMatch(rule::has)) {
                 throw new IllegalArgumentException("it mixes IPv4 and IPv6");
             }

@@ -189,7 +189,6 @@ public final class AccessPolicy {
                 .filter(one -> one.addresses().contains(flow.destination())
                         && !hostAddresses(flow.destination().family()).contains(flow.destination()))
                 .map(one -> one.service() + NodeName.DOMAIN)
-                .filter(name -> name.length() <= NodeName.MAX_LENGTH)
                 .findFirst();
         Hosts to = Hosts.named(service.orElse(config.nodeName()))
                 .filter(any -> isIn(flow.destination(), subnets))

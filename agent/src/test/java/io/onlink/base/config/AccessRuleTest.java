@@ -32,6 +32,21 @@ class AccessRuleTest {
                 .hasToString(plain);
     }
 
+    @Test
+    void onlyTheTargetCanBeAServiceWithTheLongestName() throws ConfigException {
+        String name = "s".repeat(63);
+
+        assertThat(Policies.config("allow=web:tcp/80@" + name + ".onlink").allow())
+                .singleElement()
+                .satisfies(rule -> assertThat(rule.to().service()).contains(name));
+        assertThatThrownBy(() -> Policies.config("allow=web:tcp/80,443@" + name + ".onlink"))
+                .hasMessageContaining("each port needs its own rule");
+        assertThatThrownBy(() -> AccessRule.parse("web:all@s" + name + ".onlink"))
+                .hasMessageContaining("1 to 63 characters");
+        assertThatThrownBy(() -> AccessRule.parse(name + ".onlink:all")).hasMessageContaining("1 to 63 characters");
+        assertThatThrownBy(() -> AccessRule.parse("web:all@\u212a.onlink")).hasMessageContaining("1 to 63 characters");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             web                        | needs a source and a port

@@ -88,6 +88,15 @@ class AccessNotesTest {
     }
 
     @Test
+    void advisedRuleNamesAServiceWithTheLongestName() throws Exception {
+        String name = "s".repeat(63);
+        AccessPolicy policy = policy("allow=none").with(List.of(new Instance(name, List.of(Ip.parse("10.42.1.2")))));
+
+        assertThat(policy.ruleFor(flow("10.42.5.2 10.42.1.2 icmp"), Optional.of(new NodeName("web"))))
+                .hasToString("web:icmp@" + name + ".onlink");
+    }
+
+    @Test
     void refusedOfferOpensNothing() throws Exception {
         AccessPolicy policy = policy("authority=/a grant=/g allow=ops:all@db.onlink,ops:all@ca.onlink")
                 .with(List.of(
