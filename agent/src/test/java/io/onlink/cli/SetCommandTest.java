@@ -139,6 +139,25 @@ class SetCommandTest {
     }
 
     @Test
+    void ruleForAServiceGetsNoWarning() {
+        assertThat(run("set access=count allow+=a*:tcp/5432@db.onlink")).isZero();
+
+        assertThat(printed()).doesNotContain("warning");
+    }
+
+    @Test
+    void dnsNameInPlaceOfAHostGetsAWarning() {
+        assertThat(run("set access=count allow=db.onlink:icmp,*:tcp/22@a.onlink"))
+                .isZero();
+
+        assertThat(printed().lines().filter(line -> line.startsWith("warning")))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("no known host matches 'db.onlink'"),
+                        second -> assertThat(second)
+                                .endsWith("'a.onlink' stands for a service; for the host, write 'a'"));
+    }
+
+    @Test
     void sourcePortsWithoutEffectGetAWarning() {
         assertThat(run("set udp-ports=16")).isZero();
         assertThat(run("set udp=always")).isZero();

@@ -75,13 +75,32 @@ final class SettingsAdvice {
             PeerCacheFile.readIfAllowed(before.stateDir())
                     .forEach(peer -> names.add(peer.name().text()));
             added.stream()
-                    .flatMap(rule -> Stream.of(rule.from(), rule.to()))
-                    .filter(hosts -> hosts.prefix().isEmpty() && names.stream().noneMatch(hosts::covers))
+                    .flatMap(rule -> Stream.of(unknownHost(rule.from(), names), wrongTarget(rule.to(), names)))
+                    .flatMap(Optional::stream)
                     .distinct()
-                    .forEach(hosts -> texts.add("allow: no known host matches '" + hosts
-                            + "'; 'onlink members' lists the names, and * stands for all hosts"));
+                    .forEach(texts::add);
         }
         return texts;
+    }
+
+    private static Optional<String> unknownHost(AccessRule.Hosts hosts, List<String> names) {
+        if (hosts.prefix().isPresent() || names.stream().anyMatch(hosts::covers)) {
+            return Optional.empty();
+        }
+        return Optional.of("allow: no known host matches '" + hosts
+                + "'; 'onlink members' lists the names, and * stands for all hosts");
+    }
+
+    /** A rule may name a service before the service runs. Only a service with a host's name is a likely mistake. */
+    private static Optional<String> wrongTarget(AccessRule.Hosts to, List<String> names) {
+        String service = to.service().orElse(null);
+        if (service == null || names.stream().anyMatch(to::covers)) {
+            return unknownHost(to, names);
+        }
+        return names.stream()
+                .filter(service::equalsIgnoreCase)
+                .findFirst()
+                .map(host -> "allow: '" + to + "' stands for a service; for the host, write '" + host + "'");
     }
 
     /** Why several source ports would not spread the traffic of most pairs. */
