@@ -13,11 +13,9 @@ import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +27,8 @@ final class MembersPage {
             Set.of(Setting.OVERLAY_CIDR.key(), Setting.MIN_PREFIX_LENGTH.key(), Setting.AUTHORITY.key());
 
     private static final String PREFER = "'onlink set encrypt=prefer'";
+
+    private static final int MAX_VALUES = 8;
 
     private MembersPage() {}
 
@@ -52,7 +52,8 @@ final class MembersPage {
                     .toList());
         }
         List<Line> lines = new ArrayList<>(survey.warning().toList());
-        differences(survey).forEach((setting, values) -> {
+        Comparison comparison = Comparison.of(survey);
+        comparison.differences().forEach((setting, values) -> {
             lines.add(new Line("differs", setting + ": " + text(values)));
             if (RULES.contains(setting)) {
                 lines.add(new Line(
@@ -60,6 +61,7 @@ final class MembersPage {
                         "make it equal first: hosts may refuse each other's subnets, and that looks like a firewall"));
             }
         });
+        comparison.variations().forEach((key, values) -> lines.add(new Line("varies", key + ": " + variation(values))));
         survey.relayed().forEach(lines::add);
         lines.add(new Line("encrypt", require(survey).text));
         return StatusPage.table(rows) + "\n" + StatusPage.aligned(lines.stream());
@@ -95,20 +97,11 @@ final class MembersPage {
                 .collect(Collectors.joining("; "));
     }
 
-    /** For each setting that has several values: the hosts with each value. */
-    private static Map<String, Map<String, List<String>>> differences(Survey survey) {
-        Map<String, Map<String, List<String>>> all = new TreeMap<>();
-        for (Host host : survey.withSubnets()) {
-            Map<String, String> settings =
-                    new HashMap<>(host.report().map(Report::settings).orElse(Map.of()));
-            settings.put(Setting.ENCRYPT.key(), host.encrypt());
-            host.report().ifPresent(any -> settings.putIfAbsent(Setting.SHARED_RULES.key(), "false"));
-            settings.forEach((setting, value) -> all.computeIfAbsent(setting, any -> new TreeMap<>())
-                    .computeIfAbsent(value, any -> new ArrayList<>())
-                    .add(host.name()));
-        }
-        all.values().removeIf(values -> values.size() < 2);
-        return all;
+    /** Each host may have its own value of such a setting, and thousands of values must not become one line. */
+    private static String variation(Map<String, List<String>> values) {
+        return values.size() > MAX_VALUES
+                ? values.size() + " values; 'onlink members --json' lists them"
+                : text(values);
     }
 
     private static Require require(Survey survey) {
@@ -212,11 +205,13 @@ final class MembersPage {
 
     static String json(Survey survey) {
         Require require = require(survey);
+        Comparison comparison = Comparison.of(survey);
         return Json.text(Json.object(
                         "complete", survey.complete(),
                         "members",
                                 survey.hosts().stream().map(MembersPage::member).toList(),
-                        "differences", differences(survey),
+                        "differences", comparison.differences(),
+                        "variations", comparison.variations(),
                         "require", Json.object("safe", require.safe, "hosts", require.hosts)))
                 + "\n";
     }

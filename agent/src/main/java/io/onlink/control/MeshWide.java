@@ -4,8 +4,10 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.Scope;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.Keyring;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
-import io.onlink.base.inet.Prefix;
+import io.onlink.base.inet.OuterHeader;
+import io.onlink.base.inet.PrefixLengths;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.status.Report;
 import java.util.Comparator;
@@ -16,33 +18,72 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What should be equal on all hosts, in the form in which {@code onlink members} compares it. */
+/** The settings and keys that hosts share, in the form in which {@code onlink members} compares them. */
 public final class MeshWide {
+    private static final List<Setting> LAST = List.of(Setting.OVERLAY_CIDR, Setting.HTTP);
 
     private MeshWide() {}
 
-    /** By the keys of the settings. */
+    /**
+     * Returns the shared settings by their keys. The result lacks {@code authority}, because only the agent has read
+     * the keys in that file. It has {@code shared-rules} and the access rules only if hosts share the rules.
+     */
     public static Map<String, String> settings(Config config) {
         Map<String, String> values = new LinkedHashMap<>();
-        // Reports of all versions have the switches after the other values, and then the two settings below.
-        Scope.COMPARED
+        // Reports of all versions have the switches after the other values, and then the settings in LAST.
+        Stream<Setting> first = Scope.COMPARED
                 .settings()
-                .filter(setting -> setting != Setting.OVERLAY_CIDR && setting != Setting.HTTP)
-                .sorted(Comparator.comparing(Setting::isBoolean))
-                .forEach(setting -> values.put(setting.key(), unordered(config.text(setting))));
-        values.put(
-                Setting.OVERLAY_CIDR.key(),
-                unordered(config.overlay().stream().map(Prefix::toString).collect(Collectors.joining(","))));
-        // Each host has another address, so only the port that others can reach is compared.
-        values.put(
-                Setting.HTTP.key(),
-                config.http()
-                        .filter(listen ->
-                                listen.address().filter(Ipv4::isLoopback).isEmpty())
-                        .map(listen -> "node-ip:" + listen.port())
-                        .orElse("local"));
-        config.sharedRules().forEach(setting -> values.put(setting.key(), unordered(config.text(setting))));
+                .filter(setting -> !LAST.contains(setting))
+                .filter(setting -> setting != Setting.AUTHORITY && setting != Setting.SHARED_RULES)
+                .sorted(Comparator.comparing(Setting::isBoolean));
+        // Each host has another subnet, so only the size of automatic subnets is compared.
+        Stream<Setting> varying = Stream.of(Setting.values())
+                .filter(setting -> setting.mayVary())
+                .filter(setting ->
+                        setting != Setting.SUBNET || config.autoSubnet().isPresent());
+        Stream.of(first, LAST.stream(), config.sharedRules().stream(), varying)
+                .flatMap(settings -> settings)
+                .forEach(setting -> values.put(setting.key(), unordered(meaning(config, setting))));
         return values;
+    }
+
+    /** Returns one text for all spellings of a value, so that hosts do not differ only in their spelling. */
+    private static String meaning(Config config, Setting setting) {
+        return switch (setting) {
+            case OVERLAY_CIDR -> joined(config.overlay());
+            case ACCEPT_LANS -> joined(config.acceptLans());
+            case SERVICE_HOSTS -> joined(config.serviceHosts());
+            case SUBNET -> subnetSizes(config);
+            case TOS -> tos(config.carriers().header().orElse(OuterHeader.DEFAULT));
+            case HTTP -> httpPort(config);
+            default -> config.text(setting);
+        };
+    }
+
+    private static String joined(List<?> values) {
+        return values.stream().map(Object::toString).collect(Collectors.joining(","));
+    }
+
+    /** Names only the sizes that are not the default. */
+    private static String subnetSizes(Config config) {
+        PrefixLengths lengths = config.autoSubnet().orElseThrow();
+        List<String> sizes = Stream.of(Family.values())
+                .filter(family -> lengths.of(family) != Config.AUTO_LENGTHS.of(family))
+                .map(family -> "auto/" + lengths.of(family))
+                .toList();
+        return sizes.isEmpty() ? "auto" : joined(sizes);
+    }
+
+    private static String tos(OuterHeader header) {
+        return header.tos() == 1 ? "inherit" : "0x%02x".formatted(header.tos());
+    }
+
+    /** Each host has another address, so only the port that others can reach is compared. */
+    private static String httpPort(Config config) {
+        return config.http()
+                .filter(listen -> listen.address().filter(Ipv4::isLoopback).isEmpty())
+                .map(listen -> "node-ip:" + listen.port())
+                .orElse("local");
     }
 
     /** The argument of {@code onlink set} that leads to a value of {@link #settings}. Empty for a list that was cut. */

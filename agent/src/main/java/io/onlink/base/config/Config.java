@@ -112,6 +112,9 @@ public record Config(
     /** The largest number of seeds. */
     public static final int MAX_SEEDS = 256;
 
+    /** The prefix lengths of automatic subnets, unless the setting {@code subnet} has others. */
+    public static final PrefixLengths AUTO_LENGTHS = ValueParser.AUTO_LENGTHS;
+
     public Config {
         subnets = subnets.stream().sorted(Comparator.comparing(Prefix::family)).toList();
         lans = lans.stream().sorted().toList();
@@ -181,7 +184,7 @@ public record Config(
         return list(Setting.SERVICE, ServiceNames::name);
     }
 
-    /** The rules that let further hosts offer a service. */
+    /** The rules of the setting {@code service-hosts}, in the order given, without duplicates. */
     public List<ServiceRule> serviceHosts() {
         return list(Setting.SERVICE_HOSTS, ServiceRule::parse);
     }

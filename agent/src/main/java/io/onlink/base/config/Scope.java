@@ -2,7 +2,10 @@ package io.onlink.base.config;
 
 import java.util.stream.Stream;
 
-/** How a setting concerns the whole mesh. A setting without a scope belongs to one host. */
+/**
+ * How a setting concerns the whole mesh. Hosts report every setting that has a scope, and {@code onlink members}
+ * compares the values. A setting without a scope belongs to one host.
+ */
 public enum Scope {
     /** An invitation passes it on if it is set. */
     INVITED,
@@ -10,10 +13,13 @@ public enum Scope {
     INVITED_AS_EXTRA,
     /** An invitation passes on only the value false, because {@code onlink join} sets true by itself. */
     INVITED_IF_FALSE,
-    /** Hosts report it, and {@code onlink members} names the hosts that differ. {@code onlink set} prints the command for those hosts. */
+    /** All hosts should have the same value. {@code onlink set} prints the command for the other hosts. */
     COMPARED,
-    /** Most meshes share it, but hosts do not report it. {@code onlink set} prints the command for all hosts. */
-    UNREPORTED;
+    /**
+     * Most meshes share the value, but a host may have a reason for its own. {@code onlink set} prints the command for
+     * the other hosts.
+     */
+    USUALLY_EQUAL;
 
     /** The settings with this scope, in the order of {@link Setting}. */
     public Stream<Setting> settings() {

@@ -27,4 +27,9 @@ public record ServiceRule(AccessRule.Hosts services, AccessRule.Hosts hosts) {
     public boolean allows(String service, String host) {
         return services.covers(service) && hosts.covers(host);
     }
+
+    @Override
+    public String toString() {
+        return services + "@" + hosts;
+    }
 }

@@ -4,13 +4,14 @@ import static io.onlink.base.config.Scope.COMPARED;
 import static io.onlink.base.config.Scope.INVITED;
 import static io.onlink.base.config.Scope.INVITED_AS_EXTRA;
 import static io.onlink.base.config.Scope.INVITED_IF_FALSE;
-import static io.onlink.base.config.Scope.UNREPORTED;
+import static io.onlink.base.config.Scope.USUALLY_EQUAL;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,7 +51,7 @@ public enum Setting {
                     + " one that joined first and has its link is the gateway.",
             "Such as 192.168.75.0/24, outside overlay-cidr. With masquerade, that network needs no route back. Other hosts need accept-lans."),
     ACCEPT_LANS(
-            Form.many("PREFIX", "", "none").scope(INVITED, UNREPORTED),
+            Form.many("PREFIX", "", "none").scope(INVITED, USUALLY_EQUAL),
             "The prefixes in which the LANs of other hosts must lie to get a route here; at most 64.",
             "The LANs that this host should reach through the mesh. It then also answers them through the mesh, so their machines can no"
                     + " longer reach its node IP."),
@@ -72,7 +73,9 @@ public enum Setting {
             "One prefix that covers all subnets of the mesh, such as 10.42.0.0/16, limits the effect of a peer's"
                     + " mistake."),
     OVERLAY_UNREACHABLE(
-            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, UNREPORTED).init("true"),
+            Form.one("BOOLEAN", "", "false")
+                    .scope(INVITED_IF_FALSE, USUALLY_EQUAL)
+                    .init("true"),
             "Whether packets for overlay-cidr that have no route into the mesh are refused. With false, those for addresses that no known peer has follow the"
                     + " default route, unencrypted. Needs overlay-cidr.",
             "true, if only this mesh uses overlay-cidr. A prefix that contains a node IP, a seed, the default gateway"
@@ -83,7 +86,7 @@ public enum Setting {
                     + " each. A shorter one is refused, this node's own and a peer's.",
             "The prefix length of the largest subnet in the mesh, such as 24 or 24,64; the same on all nodes."),
     AUTHORITY(
-            Form.one("FILE", "", "none").scope(UNREPORTED),
+            Form.one("FILE", "", "none").scope(COMPARED),
             "The public key of the authority that signs grants. If it is set, claims without a valid grant are"
                     + " refused. Absolute path, or none.",
             "Set it on every node after every node has its grant. With none, every holder of the mesh key is trusted."),
@@ -127,7 +130,7 @@ public enum Setting {
             "Leave it at tunl0, which every kernel with the ipip module has. If another program uses tunl0, choose another"
                     + " name and set guard to off."),
     MTU(
-            Form.one("SIZE", "bytes", "auto").scope(INVITED, UNREPORTED),
+            Form.one("SIZE", "bytes", "auto").scope(INVITED, USUALLY_EQUAL),
             "The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.",
             "Leave it at auto. Set it if the path between nodes has a smaller MTU than the interface of the node IP."),
     BRIDGE(
@@ -136,12 +139,14 @@ public enum Setting {
                     + " none creates no bridge.",
             "A name such as mybr0, on a host whose workloads have no network yet."),
     MASQUERADE(
-            Form.one("BOOLEAN", "", "false").scope(INVITED, UNREPORTED).init("true"),
+            Form.one("BOOLEAN", "", "false").scope(INVITED, USUALLY_EQUAL).init("true"),
             "Whether to translate addresses at the edge of the mesh: packets from this node's subnets to the outside, and packets that"
                     + " this host sends or port-forwards into the mesh, get one of its addresses as source. Needs overlay-cidr.",
             "true, unless the network has a route back to the subnets and must see the addresses of workloads."),
     FORWARD_RULES(
-            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, UNREPORTED).init("true"),
+            Form.one("BOOLEAN", "", "false")
+                    .scope(INVITED_IF_FALSE, USUALLY_EQUAL)
+                    .init("true"),
             "Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and"
                     + " forwarded ports.",
             "true, so that a policy of DROP does not stop the mesh; Docker and ufw set one. Rules that drop packets still have priority."),
@@ -150,7 +155,7 @@ public enum Setting {
             "Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines in a marked block.",
             "true, unless another program writes /etc/hosts. A name server can read the file hosts in run-dir in any case."),
     DNS(
-            Form.one("BOOLEAN", "", "false").scope(INVITED_AS_EXTRA, UNREPORTED),
+            Form.one("BOOLEAN", "", "false").scope(INVITED_AS_EXTRA, USUALLY_EQUAL),
             "Whether dnsmasq answers at 169.254.114.53 for the hosts (HOST.onlink) and their workloads (NAME.HOST.onlink). Needs the systemd service, dnsmasq and an IPv4 subnet.",
             "true on all hosts, if containers or virtual machines should find each other by name."),
     DHCP(
@@ -162,7 +167,7 @@ public enum Setting {
             "A service that a program on this host offers; at most 32. On hosts with dns, NAME.onlink then leads to this host's address in the mesh.",
             "The same name on all hosts that run the program. Containers use an alias or a label instead."),
     SERVICE_HOSTS(
-            Form.many("RULE", "", "none").scope(INVITED_AS_EXTRA, UNREPORTED),
+            Form.many("RULE", "", "none").scope(INVITED_AS_EXTRA, COMPARED),
             "With an authority, the hosts that may offer a service besides those named SERVICE-*: SERVICE@HOSTS, in which * stands for any characters; at most 64.",
             "The same list on all hosts, such as redis@db-*."),
     CNI(
@@ -188,7 +193,7 @@ public enum Setting {
             "An access rule, FROM:PORT or FROM:PORT@TO; at most 64. FROM and TO are node names, in which * stands for any characters, or prefixes. TO can also be a service, such as db.onlink. PORT is tcp/N, udp/N, a range such as tcp/8000-8099, icmp or all. Needs access.",
             "The same list on all hosts, such as ops-*:all,web-*:tcp/5432@db-*."),
     SHARED_RULES(
-            Form.one("BOOLEAN", "", "false").scope(UNREPORTED),
+            Form.one("BOOLEAN", "", "false").scope(COMPARED),
             "Whether all hosts are to have this host's access and allow. Invitations then carry both, and 'onlink members' compares them.",
             "true on all hosts, so that no new host starts without rules. Versions before 0.6.0 refuse such an invitation."),
     DIRECT(
@@ -201,7 +206,7 @@ public enum Setting {
             "Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.",
             "Leave it at auto. Use always in a network that never passes IP protocol 4, such as Azure."),
     UDP_PORTS(
-            Form.one("COUNT", "ports", "1").scope(INVITED_AS_EXTRA, UNREPORTED),
+            Form.one("COUNT", "ports", "1").scope(INVITED_AS_EXTRA, USUALLY_EQUAL),
             "Over how many source ports IPIP in UDP spreads the connections: 1, 2, 4, 8, 16, 32 or 64. More than one needs the guard of nftables.",
             "16 with udp: always, if one core or a cloud's limit for one flow slows a pair of hosts."),
     WIREGUARD(
@@ -229,16 +234,16 @@ public enum Setting {
             "The key in GRE headers with mode: gre, 1 to 4294967295, or none. It is a label, not a secret.",
             "Set it if your network requires one, the same on all nodes."),
     TTL(
-            Form.one("HOPS", "", "inherit").scope(INVITED, UNREPORTED),
+            Form.one("HOPS", "", "inherit").scope(INVITED, USUALLY_EQUAL),
             "The TTL of outer packets: 1 to 255, or inherit to copy it from the inner packet.",
             "64, if traceroute or routing protocols must work through the tunnel across routers."),
     TOS(
-            Form.one("BYTE", "", "0x00").scope(INVITED, UNREPORTED),
+            Form.one("BYTE", "", "0x00").scope(INVITED, USUALLY_EQUAL),
             "The type of service of outer packets: 0x00 to 0xfc in steps of 4, or inherit to copy it from the inner"
                     + " packet.",
             "inherit, if the underlay has to see the DSCP marks of workloads."),
     PMTUDISC(
-            Form.one("BOOLEAN", "", "auto").scope(INVITED, UNREPORTED),
+            Form.one("BOOLEAN", "", "auto").scope(INVITED, USUALLY_EQUAL),
             "Whether all outer packets have the flag Don't Fragment. auto is true with a fixed ttl, which requires"
                     + " it.",
             "Leave it at auto. Use true if the underlay drops fragments."),
@@ -322,6 +327,9 @@ public enum Setting {
             Form.one("FILE", "", "/etc/onlink/onlink.yaml if it exists"),
             "The YAML file with settings, at most 64 KiB. Can be given as a flag or in the environment only.",
             "Leave it, unless several agents share a disk.");
+
+    private static final Set<String> VARYING_KEYS =
+            Stream.of(values()).filter(one -> one.mayVary()).map(Setting::key).collect(Collectors.toUnmodifiableSet());
 
     /** The settings that most users need. Help and docs show them first, in this order. */
     public static List<Setting> common() {
@@ -423,6 +431,19 @@ public enum Setting {
 
     public boolean is(Scope scope) {
         return form.scopes.contains(scope);
+    }
+
+    /**
+     * Whether hosts report this setting, although different values are no mistake. The setting {@code subnet} counts
+     * because an invitation passes on the size of automatic subnets.
+     */
+    public boolean mayVary() {
+        return this == SUBNET || (!form.scopes.isEmpty() && !is(COMPARED));
+    }
+
+    /** Whether the key belongs to a setting that {@link #mayVary}. */
+    public static boolean mayVary(String key) {
+        return VARYING_KEYS.contains(key);
     }
 
     /** The value for a new mesh, as {@code onlink init} and the example file have it. As a default, it would change existing meshes. */

@@ -32,7 +32,8 @@ final class Differences {
     }
 
     /**
-     * A warning for each setting in which most others have one other value, and one command for all of those.
+     * A warning for each setting in which most others have one other value, and one command for all of those. Settings
+     * that may vary between hosts get no line.
      *
      * @param mesh for each key, the values of the other hosts
      * @param asked whether the values come from members, and not from the invitation
@@ -41,6 +42,9 @@ final class Differences {
         List<String> lines = new ArrayList<>();
         List<String> words = new ArrayList<>();
         own.forEach((key, value) -> {
+            if (Setting.mayVary(key)) {
+                return;
+            }
             List<String> others = mesh.getOrDefault(key, List.of());
             String usual = others.stream()
                     .filter(other -> 2 * Collections.frequency(others, other) > others.size())

@@ -36,7 +36,7 @@ public record Rollout(Invocation call, Config config) {
                         : Stream.of(setting))
                 .distinct()
                 .filter(setting ->
-                        (rules.contains(setting) || setting.is(Scope.COMPARED) || setting.is(Scope.UNREPORTED))
+                        (rules.contains(setting) || setting.is(Scope.COMPARED) || setting.is(Scope.USUALLY_EQUAL))
                                 && !(setting == Setting.HTTP && ownAddress))
                 .toList();
     }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param problems the number of its problems, as in the verdict of {@code onlink status}
  * @param problemCode of the most important one; empty if there is none
  * @param problem its text
- * @param settings those that all nodes should share, and the fingerprints of its keys
+ * @param settings those that nodes share, and the fingerprints of its keys
  * @param peers the number of its peers
  * @param reached of those, the ones that answer through the tunnel
  * @param encrypted of its peers, the ones with which it encrypts

@@ -25,6 +25,22 @@ class DifferencesTest {
     }
 
     @Test
+    void settingThatMayVaryGetsNoWarning() {
+        assertThat(Differences.lines(
+                        Map.of("dns", "false", "mtu", "auto", "service-hosts", "none"),
+                        Map.of(
+                                "dns",
+                                List.of("true"),
+                                "mtu",
+                                List.of("1400", "auto"),
+                                "service-hosts",
+                                List.of("db@a")),
+                        true))
+                .hasSize(2)
+                .endsWith("To use those values here, run: onlink set 'service-hosts=db@a'");
+    }
+
+    @Test
     void valueOfAMemberStaysText() {
         assertThat(Differences.lines(Map.of("udp", "auto"), Map.of("udp", List.of("$(reboot)")), true))
                 .last()

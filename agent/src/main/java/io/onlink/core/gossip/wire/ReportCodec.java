@@ -1,6 +1,7 @@
 package io.onlink.core.gossip.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.onlink.base.config.Setting;
 import io.onlink.core.status.Report;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -9,15 +10,17 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Converts reports to protobuf ({@code onlink/v1/report.proto}) and back. An instance decodes for one thread. */
 public final class ReportCodec {
-    private static final int MAX_SETTINGS = 24;
+    private static final int MAX_SETTINGS = 64;
     private static final int MAX_BOOTS = 1024;
     private static final int FIXED_BYTES = 8 * 1024;
     private static final int PATH_BYTES = 512;
+    private static final Pattern SEPARATOR = Pattern.compile("=|: ");
 
     /** Thousands of nodes have the same settings. */
     private final Map<String, Map<String, String>> settings = new HashMap<>();
@@ -33,7 +36,7 @@ public final class ReportCodec {
                 .setProblemCode(report.problemCode())
                 .setProblem(report.problem())
                 .setSettings(report.settings().entrySet().stream()
-                        .map(one -> one.getKey() + "=" + one.getValue())
+                        .map(one -> line(one.getKey(), one.getValue()))
                         .collect(Collectors.joining("\n")))
                 .setPeers(report.peers())
                 .setReached(report.reached())
@@ -49,6 +52,14 @@ public final class ReportCodec {
                         .setCarrier(path.carrier())
                         .setText(path.text())));
         return message.build().toByteArray();
+    }
+
+    /**
+     * Agents up to version 0.6.0 read only 24 lines, and show different values of any key as a mistake. They skip a
+     * line without an equals sign, so a setting that may vary gets a colon.
+     */
+    private static String line(String key, String value) {
+        return key + (Setting.mayVary(key) ? ": " : "=") + value;
     }
 
     /** Empty if it is malformed, or has more than {@code maxPaths} paths. */
@@ -98,7 +109,7 @@ public final class ReportCodec {
     private static Map<String, String> settings(String lines) {
         Map<String, String> values = new LinkedHashMap<>();
         lines.lines()
-                .map(line -> line.split("=", 2))
+                .map(line -> SEPARATOR.split(line, 2))
                 .filter(parts -> parts.length == 2)
                 .limit(MAX_SETTINGS)
                 .forEach(parts -> values.put(

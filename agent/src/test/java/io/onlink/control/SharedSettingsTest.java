@@ -1,0 +1,219 @@
+package io.onlink.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.FreshHost;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.control.Survey.Host;
+import io.onlink.core.gossip.wire.ReportCodec;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.HostAddress;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.status.MemberStatus;
+import io.onlink.core.status.Report;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Follows settings from a host's configuration through its report to {@code onlink members}. */
+class SharedSettingsTest {
+    /** The keys in a report of version 0.6.0 with shared rules. */
+    private static final List<String> RELEASED = List.of(
+            "min-prefix-length",
+            "encrypt",
+            "direct",
+            "udp",
+            "wireguard",
+            "relay",
+            "links",
+            "mode",
+            "key",
+            "accept-keys",
+            "names",
+            "overlay-cidr",
+            "http",
+            "shared-rules",
+            "access",
+            "allow",
+            "authority",
+            "mesh keys");
+
+    private static Config config(String settings) throws ConfigException {
+        Map<String, String> flags = new LinkedHashMap<>();
+        for (String setting : ("subnet=auto overlay-cidr=10.42.0.0/16 bridge=mybr0 " + settings).split(" +", 0)) {
+            flags.put(setting.split("=", 2)[0], "--" + setting);
+        }
+        return FreshHost.reader().read(List.copyOf(flags.values()), Map.of());
+    }
+
+    private static Map<String, String> reported(String settings) throws ConfigException {
+        return MeshWide.of(config(settings), Keyring.INSECURE, Optional.empty());
+    }
+
+    private static byte[] sent(Map<String, String> settings) {
+        String text = "x".repeat(Report.MAX_TEXT);
+        return ReportCodec.encode(new Report(0, text, text, settings, 0, 0, 0, List.of(), true, 0, text));
+    }
+
+    private static Report received(Map<String, String> settings) {
+        return new ReportCodec().decode(sent(settings), 0).orElseThrow();
+    }
+
+    /** The hosts h1, h2 and so on, which have reported these settings. */
+    private static Survey mesh(List<Map<String, String>> hosts) {
+        return new Survey(
+                IntStream.rangeClosed(1, hosts.size())
+                        .mapToObj(number -> Host.reporting(member(number), received(hosts.get(number - 1))))
+                        .toList(),
+                true,
+                List.of());
+    }
+
+    private static MemberStatus member(int number) {
+        return new MemberStatus(
+                new NodeName("h" + number),
+                HostAddress.of(Ipv4.parse("192.0.2." + number)),
+                MemberStatus.Kind.ALIVE,
+                number,
+                List.of(),
+                "0.7.0",
+                Set.of(Feature.REPORTS),
+                0,
+                Optional.empty());
+    }
+
+    private static List<String> comparison(Survey survey) {
+        return MembersPage.text(survey)
+                .lines()
+                .filter(line -> line.matches("(differs|varies) .*"))
+                .map(line -> line.replaceAll(" +", " "))
+                .toList();
+    }
+
+    private static Map<String, String> ofReleasedAgent() throws ConfigException {
+        Map<String, String> settings = reported("");
+        settings.keySet().retainAll(RELEASED);
+        return settings;
+    }
+
+    @Test
+    void hostsWithOtherServiceHostsDiffer() throws Exception {
+        Survey survey = mesh(List.of(reported("service-hosts=db@web-1"), reported(""), reported("")));
+
+        assertThat(comparison(survey)).containsExactly("differs service-hosts: db@web-1 on h1; none on h2, h3");
+        assertThat(MembersPage.json(survey)).contains("\"differences\":{\"service-hosts\":", "\"variations\":{}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "accept-lans=192.168.75.0/24, none",
+        "bridge=br1, mybr0",
+        "dns=true, false",
+        "forward-rules=true, false",
+        "gossip-port=6000, 5114",
+        "masquerade=true, false",
+        "mtu=1400, auto",
+        "overlay-unreachable=true, false",
+        "pmtudisc=true, auto",
+        "subnet=auto/26, auto",
+        "tos=0xb8, 0x00",
+        "tos=inherit, 0x00",
+        "ttl=64, inherit",
+        "udp-ports=16, 1"
+    })
+    void settingThatActsOnOneHostOnlyVaries(String setting, String usual) throws Exception {
+        Survey survey = mesh(List.of(reported(setting), reported(""), reported("")));
+
+        assertThat(comparison(survey))
+                .containsExactly("varies " + setting.replace("=", ": ") + " on h1; " + usual + " on h2, h3");
+        assertThat(MembersPage.json(survey))
+                .contains("\"differences\":{}", "\"variations\":{\"" + setting.split("=", 2)[0] + "\":");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            service-hosts=DB.onlink@a,ca@b       | service-hosts=ca@b,db@a
+            accept-lans=10.9.0.0/16,10.8.0.0/16  | accept-lans=10.8.0.0/16,10.9.0.0/16
+            accept-lans=fd00:0::/64              | accept-lans=FD00::/64
+            tos=0                                | tos=0x00
+            tos=0xB8                             | tos=0xb8
+            subnet=auto/24                       | subnet=auto
+            subnet=10.42.1.0/24                  | subnet=10.42.2.0/24
+            authority=/a grant=/g                | authority=/b grant=/h
+            """)
+    void spellingsAndValuesOfOneHostAreNoDifference(String one, String other) throws Exception {
+        assertThat(comparison(mesh(List.of(reported(one), reported(other))))).isEmpty();
+    }
+
+    @Test
+    void hostThatDoesNotReportASettingIsNotNamed() throws Exception {
+        assertThat(comparison(mesh(List.of(reported("service-hosts=db@a dns=true mtu=1400"), ofReleasedAgent()))))
+                .isEmpty();
+    }
+
+    @Test
+    void manyValuesOfOneSettingAreOnlyCounted() throws Exception {
+        List<Map<String, String>> hosts = new ArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            hosts.add(reported("bridge=br" + i));
+        }
+
+        assertThat(comparison(mesh(hosts)))
+                .containsExactly("varies bridge: 9 values; 'onlink members --json' lists them");
+    }
+
+    @Test
+    void longestListsFitAndDifferInTheirLastValue() throws Exception {
+        String lists = "shared-rules=true access=count allow=" + list("h%d:all") + " accept-lans="
+                + list("172.16.%d.0/24") + " overlay-cidr=" + list("10.%d.0.0/16") + " service-hosts="
+                + list("s%d@" + "h".repeat(63));
+        Map<String, String> one = reported(lists + ",z@a");
+
+        assertThat(sent(one)).hasSizeLessThan(ReportCodec.maxBytes(0));
+        assertThat(received(one).settings()).isEqualTo(one);
+        assertThat(comparison(mesh(List.of(one, reported(lists + ",z@b")))))
+                .singleElement()
+                .asString()
+                .startsWith("differs service-hosts: ");
+    }
+
+    /** A longer report needs a TCP connection, so a large mesh would open thousands of them. */
+    @Test
+    void reportWithAProblemAndLongRulesFitsADatagram() throws Exception {
+        Map<String, String> settings =
+                reported("shared-rules=true access=count allow=" + list("h%d:all") + " service-hosts=" + list("s%d@h"));
+        String problem = "x".repeat(Report.MAX_TEXT);
+
+        assertThat(ReportCodec.encode(new Report(1, "code", problem, settings, 0, 0, 0, List.of(), true, 0, "")))
+                .hasSizeLessThan(1200);
+    }
+
+    private static String list(String format) {
+        return IntStream.range(0, 63).mapToObj(format::formatted).collect(Collectors.joining(","));
+    }
+
+    /** Released agents read the first 24 lines with an equals sign, and print "differs" for any key among them. */
+    @Test
+    void releasedAgentReadsOnlySettingsThatShouldBeEqual() throws Exception {
+        List<String> keys = io.onlink.proto.v1.Report.parseFrom(sent(reported("shared-rules=true")))
+                .getSettings()
+                .lines()
+                .filter(line -> line.contains("="))
+                .limit(24)
+                .map(line -> line.split("=", 2)[0])
+                .toList();
+
+        assertThat(keys).containsAll(RELEASED).doesNotContain("mtu", "dns", "accept-lans", "masquerade", "bridge");
+    }
+}
