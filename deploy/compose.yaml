@@ -20,6 +20,8 @@ services:
       - /proc/sys/net:/host/proc/sys/net
     tmpfs: /run/onlink
     restart: always
+    # Without this line, Podman 4 kills a container that Compose has created as soon as it is stopped.
+    stop_grace_period: 15s
     mem_limit: 384m
 
 volumes:
