@@ -359,7 +359,7 @@ class ArchitectureTest {
                         "Cluster",
                         "Doctor",
                         "EncryptionThread",
-                        "KeyCommands",
+                        "KeyJob",
                         "NamespaceLock",
                         "PingCommands",
                         "Preparation",

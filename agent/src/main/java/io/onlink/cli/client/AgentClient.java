@@ -166,14 +166,13 @@ public final class AgentClient {
                 .orElse(List.of());
     }
 
-    /** The names of the services that some host offers. */
-    public List<String> serviceNames() {
+    /** Whether some host offers a service of this name. */
+    public boolean knowsService(String name) {
         return tryGet(
                         "/v1/services.json",
                         page -> Tree.parse(page.getBytes(StandardCharsets.UTF_8)).list("services").stream()
-                                .map(one -> one.text("name"))
-                                .toList())
-                .orElse(List.of());
+                                .anyMatch(one -> one.text("name").equals(name)))
+                .orElse(false);
     }
 
     public List<Problem> problems() {

@@ -138,6 +138,15 @@ public record AuthorityDirectory(Path path) {
         return Files.exists(path.resolve(LIST)) || Files.isWritable(path);
     }
 
+    /** Returns the public key, or nothing if the directory has only the private key. */
+    Optional<Authority> verifier() {
+        try {
+            return Optional.of(Authority.parse(publicKey()));
+        } catch (ExitException | IllegalArgumentException unusable) {
+            return Optional.empty();
+        }
+    }
+
     public String publicKey() throws ExitException {
         return HostFiles.read(path.resolve(PUBLIC_KEY));
     }

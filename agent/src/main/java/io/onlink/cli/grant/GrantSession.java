@@ -37,6 +37,7 @@ public final class GrantSession implements AutoCloseable {
         this.list = authority.read();
         this.mesh = readMesh(config);
         this.granting = new Granting(mesh, list);
+        authority.verifier().ifPresent(granting::adoptGrantsInUse);
     }
 
     /** Opens a session with the settings of the running agent. {@code err} gets a line if another command runs. */
@@ -50,11 +51,14 @@ public final class GrantSession implements AutoCloseable {
     static GrantSession open(AuthorityDirectory authority, AgentClient agent, Config config, PrintStream err)
             throws ExitException {
         SettingsLock lock = authority.lock(err);
+        GrantSession session = null;
         try {
-            return new GrantSession(authority, agent, lock, config);
-        } catch (ExitException | RuntimeException e) {
-            lock.close();
-            throw e;
+            session = new GrantSession(authority, agent, lock, config);
+            return session;
+        } finally {
+            if (session == null) {
+                lock.close();
+            }
         }
     }
 

@@ -5,7 +5,9 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Placeholder;
+import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.feature.address.GrantReport;
@@ -79,6 +81,34 @@ public final class Granting {
                 }
             }
         }
+    }
+
+    /**
+     * Lists the grants that members use and that this authority has signed, if the list lacks them, as after a restore
+     * from an old backup. Such an entry has only the subnets that its member uses, and the LANs.
+     */
+    void adoptGrantsInUse(Authority signer) {
+        Set<List<?>> listed = new HashSet<>();
+        list.valid.forEach(one -> listed.add(List.of(one.name(), one.key())));
+        for (Advertisement claim : mesh.claims()) {
+            String name = claim.name().text();
+            if (claim.isEphemeral() || !claim.grant().namesKey() || listed.contains(List.of(name, claim.key()))) {
+                continue;
+            }
+            Grant grant = signer.verify(claim.grant()).grant();
+            if (grant != null
+                    && grant.excess(name, claim.nodeIp(), claim.subnets(), claim.key())
+                            .isEmpty()
+                    && mesh.member(name).flatMap(Holder::key).equals(claim.key())) {
+                List<Prefix> prefixes = new ArrayList<>(claim.subnets());
+                grant.subnets().stream().filter(prefix -> !isInOverlay(prefix)).forEach(prefixes::add);
+                list.add(new Holder(name, claim.key(), grant.nodeIps(), prefixes));
+            }
+        }
+    }
+
+    private boolean isInOverlay(Prefix prefix) {
+        return mesh.config().overlay().stream().anyMatch(prefix::overlaps);
     }
 
     /** Returns the grants that the members must refuse before the list is stored, one for each name and node key. */
@@ -259,8 +289,7 @@ public final class Granting {
         Optional<Holder> latest = GrantList.latest(grants, one -> one.key().isPresent());
         List<Prefix> prefixes = new ArrayList<>();
         latest.ifPresent(grant -> prefixes.addAll(grant.narrow(mesh.config()).prefixes()));
-        if (prefixes.stream()
-                .noneMatch(prefix -> mesh.config().overlay().stream().anyMatch(prefix::overlaps))) {
+        if (prefixes.stream().noneMatch(this::isInOverlay)) {
             mesh.member(name).ifPresent(member -> prefixes.addAll(member.prefixes()));
         }
         return prefixes;
@@ -283,13 +312,14 @@ public final class Granting {
         if (wish.subnets.isEmpty()) {
             space.addMissingFamilies(prefixes, 0);
         }
-        // A list of 0.6.0 can have one subnet under two names. Both hosts must still be able to renew.
+        // A list of 0.6.0 or from a backup can have one subnet under two names. A member must still be able to renew.
+        boolean isMember = mesh.members().stream().anyMatch(own);
         Set<Prefix> granted = list.valid.stream()
                 .filter(own)
                 .flatMap(one -> one.narrow(mesh.config()).prefixes().stream())
                 .collect(Collectors.toSet());
         for (Prefix prefix : prefixes) {
-            if (space.isInOverlay(prefix) && !prefix.isWithin(granted)) {
+            if (space.isInOverlay(prefix) && !(isMember && prefix.isWithin(granted))) {
                 space.checkSubnet(prefix);
             }
         }

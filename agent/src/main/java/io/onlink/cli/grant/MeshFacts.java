@@ -29,12 +29,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * These facts about the running mesh decide, together with the {@link GrantList}, what the authority may grant. They
  * come from the agent on the authority's host. So they can block a grant, or choose among the listed node keys, but
- * they never supply the key of a new grant.
+ * they supply no key that the authority has not signed.
  *
  * @param config the settings of the authority's host
  * @param live the members that have routes, this host included, each with the subnets that it owns
  * @param silent the names of the live members whose agents gossip does not hear
  * @param absent the members that have lost their routes, and are expected back
+ * @param claims the advertisements of the peers, with their grants; up to five seconds old
  * @param removals the removals that the agent keeps, beginning with the oldest
  * @param meshKeys the fingerprints of the current mesh keys; none if the mesh has no key
  */
@@ -43,11 +44,12 @@ record MeshFacts(
         List<Holder> live,
         Set<String> silent,
         List<Holder> absent,
+        List<Advertisement> claims,
         List<Removal> removals,
         List<String> meshKeys) {
     /** Returns the facts for the first host of a new mesh, which has no members yet. */
     static MeshFacts ofNewMesh(Config config) {
-        return new MeshFacts(config, List.of(), Set.of(), List.of(), List.of(), List.of());
+        return new MeshFacts(config, List.of(), Set.of(), List.of(), List.of(), List.of(), List.of());
     }
 
     /** Combines the status of the running agent with its state files. Without an agent, all peers count as absent. */
@@ -82,7 +84,13 @@ record MeshFacts(
                 ? List.of()
                 : HostKeys.read(config.keyFile(), config.stateDir()).current().fingerprints();
         return new MeshFacts(
-                config, live, silent, absent, ListFile.removed(state).last(), meshKeys);
+                config,
+                live,
+                silent,
+                absent,
+                List.copyOf(claims.values()),
+                ListFile.removed(state).last(),
+                meshKeys);
     }
 
     private static Holder live(LiveStatus.Host peer, @Nullable KnownNode node, @Nullable Advertisement claim) {

@@ -26,12 +26,11 @@ public final class NameCheck {
                         + " only in case, so DNS would know neither of them; choose another name");
             }
         }
-        Set<String> services = new HashSet<>(agent.serviceNames());
-        services.addAll(config.services());
+        Set<String> services = new HashSet<>(config.services());
         config.allow().forEach(rule -> rule.to().service().ifPresent(services::add));
         config.serviceHosts().forEach(rule -> services.add(rule.services().pattern()));
         String lower = name.toLowerCase(Locale.ROOT);
-        if (services.contains(lower)) {
+        if (services.contains(lower) || agent.knowsService(lower)) {
             throw new IllegalArgumentException("a host called " + name + " would hide the service " + lower
                     + NodeName.DOMAIN + "; choose another name, such as " + lower + "-1");
         }

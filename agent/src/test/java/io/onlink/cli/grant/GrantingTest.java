@@ -10,7 +10,12 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.Placeholder;
+import io.onlink.core.mesh.grant.Authority;
+import io.onlink.core.mesh.grant.AuthorityKey;
+import io.onlink.core.mesh.grant.GrantToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +46,8 @@ class GrantingTest {
             "invited " + key(4) + " 192.0.2.5 10.50.101.0/24",
             "web-* - - 10.50.0.0/23");
 
+    private final List<Advertisement> claims = new ArrayList<>();
+
     private static NodeKey key(int seed) {
         return NodeKeyPair.generate(new SplittableRandom(seed)).key();
     }
@@ -58,7 +65,7 @@ class GrantingTest {
         flags.addAll(List.of(settings));
         Config config = FreshHost.reader().read(flags, Map.of());
         return new Granting(
-                new MeshFacts(config, live, Set.of(), absent, List.of(), List.of("0195eade")),
+                new MeshFacts(config, live, Set.of(), absent, claims, List.of(), List.of("0195eade")),
                 new GrantList(listed, List.of(), List.of()));
     }
 
@@ -135,6 +142,38 @@ class GrantingTest {
 
         assertThat(rules().renew(wish("db", "192.0.2.2"), Optional.empty()).prefixes())
                 .contains(Prefix.parse("10.50.98.0/24"));
+    }
+
+    @Test
+    void unusedInvitationIsNotRepeatedForTheSubnetOfAMember() {
+        listed.add(Holder.parse("twin " + key(5) + " 192.0.2.6 10.50.98.0/24"));
+
+        assertThatThrownBy(() -> rules().invite(wish("twin", "192.0.2.6"), NEW)).hasMessageContaining("taken by db");
+    }
+
+    /** The backup is older than the member "old", and still has an earlier holder of that member's subnet. */
+    @ParameterizedTest
+    @CsvSource({"true, 2, 10.50.99.0/24", "false, 2, add --node-key", "true, 3, add --node-key"})
+    void restoredListLearnsOnlyGrantsThatItsAuthorityHasSigned(boolean own, int grantedKey, String expected)
+            throws ConfigException {
+        listed.add(Holder.parse("retired " + key(5) + " 192.0.2.6 10.50.99.0/24"));
+        AuthorityKey.Files authority = AuthorityKey.generate();
+        GrantToken grant = AuthorityKey.parse((own ? authority : AuthorityKey.generate()).privatePem())
+                .sign(Holder.parse("old " + key(grantedKey) + " 192.0.2.3 10.50.99.0/24")
+                        .grant());
+        claims.add(KeyedClaim.of("old 192.0.2.3 10.50.99.0/24", NodeKeyPair.generate(new SplittableRandom(2)))
+                .grant(grant)
+                .signed());
+        Granting rules = rules();
+        rules.adoptGrantsInUse(Authority.parse(authority.publicPem()));
+
+        String result;
+        try {
+            result = rules.renew(wish("old", "192.0.2.3"), Optional.empty()).toString();
+        } catch (IllegalArgumentException e) {
+            result = e.getMessage();
+        }
+        assertThat(result).contains(expected);
     }
 
     @Test
