@@ -53,7 +53,7 @@ class ConfigFileCheckTest {
         }
         flags.addAll(List.of(more));
         Config config = FreshHost.reader().read(flags, Map.of());
-        return ConfigFileCheck.problems(config).stream()
+        return ConfigFileCheck.problems(config, config.nodeIp()).stream()
                 .map(problem -> problem.replace(directory + "/", ""))
                 .toList();
     }
