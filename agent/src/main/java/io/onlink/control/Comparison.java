@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import io.onlink.base.config.Setting;
 import io.onlink.control.Survey.Host;
+import io.onlink.core.status.Report;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -44,6 +45,7 @@ record Comparison(
             Map<String, Map<String, List<String>>> all, Map<String, String> reported) {
         Map<String, String> settings = new HashMap<>(reported);
         settings.remove(Setting.ENCRYPT.key());
+        settings.remove(Report.TOKENS);
         // Agents of all versions leave this setting out while they do not share their rules.
         settings.putIfAbsent(Setting.SHARED_RULES.key(), "false");
         return settings.entrySet().stream()

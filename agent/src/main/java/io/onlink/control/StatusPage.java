@@ -68,7 +68,7 @@ public final class StatusPage {
     }
 
     /** Columns of equal width, two blanks apart. */
-    static String table(List<List<String>> rows) {
+    public static String table(List<List<String>> rows) {
         int[] widths = IntStream.range(0, rows.get(0).size() - 1)
                 .map(column -> 2
                         + rows.stream()

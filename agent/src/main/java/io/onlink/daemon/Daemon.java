@@ -48,6 +48,7 @@ import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SettingsReport;
 import io.onlink.feature.report.SizeReport;
 import io.onlink.feature.report.StaleSeeds;
+import io.onlink.feature.report.TokenReport;
 import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Host;
 import io.onlink.feature.rotation.protocol.Self;
@@ -334,12 +335,13 @@ public final class Daemon {
                 () -> GrantAdvice.hasAuthorityHere(given),
                 !given.kubernetes()));
         subsystems.add(rotations(startup, self));
+        TokenReport tokens = subsystems.add(new TokenReport(given.stateDir(), InstantSource.system()));
         subsystems.add(new MeshApi(
                 api::status,
                 () -> sockets.counters().unknownKeys().keySet(),
                 roster,
-                () -> MeshWide.of(
-                        given, startup.keys().keyring(), startup.grants().authority()),
+                () -> tokens.addTo(MeshWide.of(
+                        given, startup.keys().keyring(), startup.grants().authority())),
                 driver.delivery()::send));
         startup.grants().authority().ifPresent(authority -> subsystems.add(new GrantReport(given, authority, self)));
         Peer host = new Peer(self.name(), self.nodeIp(), startup.links().subnets(), 0, self.features());

@@ -188,6 +188,16 @@ class SharedSettingsTest {
                 .startsWith("differs service-hosts: ");
     }
 
+    @Test
+    void differentJoinTokensAreNoMistakeForAnyVersion() throws Exception {
+        Map<String, String> one = Map.of(Report.TOKENS, "63c1dd95 web-*");
+
+        assertThat(received(one).settings()).isEqualTo(one);
+        assertThat(comparison(mesh(List.of(one, Map.of(Report.TOKENS, "4a8d8134 job-*")))))
+                .isEmpty();
+        assertThat(io.onlink.proto.v1.Report.parseFrom(sent(one)).getSettings()).doesNotContain("=");
+    }
+
     /** A longer report needs a TCP connection, so a large mesh would open thousands of them. */
     @Test
     void reportWithAProblemAndLongRulesFitsADatagram() throws Exception {

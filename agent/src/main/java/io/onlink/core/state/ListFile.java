@@ -116,6 +116,11 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.HISTORY, parser);
     }
 
+    /** Reads the file {@code tokens}: the join tokens that this host accepts. Only commands write this file. */
+    public static <T> ListFile<T> tokens(StateDirectory state, Function<String, T> parser) {
+        return new ListFile<>(state, StateFile.TOKENS, parser);
+    }
+
     /** Returns this file's list and a way to store it, for code that does no file I/O itself. */
     public Stored<T> stored() {
         return new Stored<>(last, this::keep);

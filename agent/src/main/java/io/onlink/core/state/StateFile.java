@@ -72,6 +72,9 @@ public enum StateFile {
     BEFORE(
             "original values of sysctls, and the links and addresses that agents have added, `name = value`, for `onlink cleanup`",
             "'onlink cleanup' will not restore all host settings"),
+    TOKENS(
+            "a line for each join token of this host: ID, group or `-`, and the time of its expiry or `never`",
+            "the agent does not know the join tokens of this host"),
     HISTORY(
             "a line for each of the last 256 changes: number, time, kind, peer, text, and the keys and values of the details, each URL-encoded",
             "after a restart, 'onlink history' lacks the latest changes");

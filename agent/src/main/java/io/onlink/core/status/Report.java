@@ -37,6 +37,9 @@ public record Report(
         String relayed) {
     public static final int MAX_PATHS = 64;
 
+    /** Under this key, the settings list the node's join tokens. Each has the form "ID GROUP", between commas. */
+    public static final String TOKENS = "join tokens";
+
     /** Longest text of a problem or a setting, in characters. */
     public static final int MAX_TEXT = 240;
 

@@ -56,10 +56,10 @@ public final class ReportCodec {
 
     /**
      * Agents up to version 0.6.0 read only 24 lines, and show different values of any key as a mistake. They skip a
-     * line without an equals sign, so a setting that may vary gets a colon.
+     * line without an equals sign, so a value that may vary gets a colon.
      */
     private static String line(String key, String value) {
-        return key + (Setting.mayVary(key) ? ": " : "=") + value;
+        return key + (Setting.mayVary(key) || key.equals(Report.TOKENS) ? ": " : "=") + value;
     }
 
     /** Empty if it is malformed, or has more than {@code maxPaths} paths. */
