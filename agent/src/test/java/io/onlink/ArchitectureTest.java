@@ -370,7 +370,7 @@ class ArchitectureTest {
 
     /**
      * Routing decisions must not depend on the wall clock, because it can jump. The classes listed in this test use it
-     * for dates that people read.
+     * for dates that people read, and for the expiry of join tokens.
      */
     @Test
     void onlyListedClassesReadTheWallClock() {
@@ -379,7 +379,16 @@ class ArchitectureTest {
                         + "|util\\.(Date|\\w*Calendar)\\.(<init>|getInstance))\\(.*";
         assertThat(users(target -> target.getFullName().matches(reads)))
                 .containsExactly(
-                        "Cluster", "Encryption", "History", "HostRegister", "KeyReloader", "PassMetrics", "Rotations");
+                        "Cluster",
+                        "Encryption",
+                        "History",
+                        "HostRegister",
+                        "KeyReloader",
+                        "PassMetrics",
+                        "Rotations",
+                        "TokenReport",
+                        "TokenSetup",
+                        "Tokens");
     }
 
     @Test
@@ -398,6 +407,7 @@ class ArchitectureTest {
     void noAnswerOfTheAgentReachesAShell() throws IOException {
         assertThat(users(target -> target.getFullName().matches(".*\\.(Programs\\.shell|Undo\\.note)\\(.*")))
                 .containsExactly(
+                        "AuthorizedKeys",
                         "DockerNetwork",
                         "DoctorChecks",
                         "Firewalld",

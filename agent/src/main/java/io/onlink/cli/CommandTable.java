@@ -3,6 +3,7 @@ package io.onlink.cli;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
 import io.onlink.cli.admin.AuthorityCommand;
 import io.onlink.cli.admin.HostCommands;
 import io.onlink.cli.admin.InviteCommand;
@@ -16,14 +17,18 @@ import io.onlink.cli.call.Option;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.grant.ThisHost;
 import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.query.PingCommands;
 import io.onlink.cli.setup.HostPreflight;
 import io.onlink.cli.setup.InitCommand;
 import io.onlink.cli.setup.JoinCommand;
 import io.onlink.cli.setup.Preflight;
 import io.onlink.cli.setup.SetCommand;
+import io.onlink.cli.token.TokenSetup;
+import io.onlink.cli.token.Tokens;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -125,6 +130,36 @@ final class CommandTable {
                     After a rotation the key is only in the state directory. Run this before you copy or back up the key file.
                     $ onlink key save"""));
 
+    private static final List<Command> TOKEN = List.of(
+            new Command(
+                    "create",
+                    "Commands",
+                    with(
+                            PLACE,
+                            Options.GROUP,
+                            Options.EXPIRES,
+                            Options.INVITER_AT,
+                            Options.POOL,
+                            Options.UNCHECKED,
+                            Options.APPROVER),
+                    TokenSetup::create,
+                    """
+                    Print user data with which new hosts join by themselves. Keep it secret.
+                    Adds an SSH key to root's authorized_keys that can only run 'onlink invite'.
+                    With grants, run it on the authority's host.
+                    $ onlink token create 'web-*' > user-data.yaml"""),
+            new Command("add", "Commands", with(PLACE, Options.INVITER_AT, Options.UNCHECKED), TokenSetup::add, """
+                    Let this host accept a token too, in a mesh without grants.
+                    Reads the user data from standard input, and prints it with this host as a further inviter.
+                    $ onlink token create 'web-*' | ssh root@OTHER-MEMBER onlink token add > user-data.yaml"""),
+            new Command("list", "Commands", PAGE, Tokens::list, """
+                    Show the join tokens, and whether those of this host work.
+                    $ onlink token list"""),
+            new Command("revoke", "Commands", with(PLACE, Options.TOKEN), Tokens::revoke, """
+                    Stop accepting a token on this host. Hosts that have joined stay.
+                    $ onlink token revoke 3fa1c2d4
+                    $ onlink token revoke 'web-*'"""));
+
     private CommandTable() {}
 
     /** Returns the command {@code onlink}. The function {@code agent} runs an agent and returns its exit status. */
@@ -166,11 +201,14 @@ final class CommandTable {
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink join                # then paste the invitation
                         $ ssh root@FIRST-HOST onlink invite | onlink join --subnet 10.42.7.0/24"""),
+                new Command("token", SET_UP, TOKEN, """
+                        Let the hosts of an autoscaler join by themselves.
+                        $ onlink token create 'web-*' > user-data.yaml"""),
                 new Command(
                         "status",
                         SEE,
                         with(PAGE, Options.HOST, Options.CHECK, Options.WATCH),
-                        AgentCommands::status,
+                        CommandTable::status,
                         """
                         Show whether the mesh works: problems, peers and routes.
                         The output has colour on a terminal, unless NO_COLOR is set.
@@ -269,7 +307,7 @@ final class CommandTable {
                         """
                         Take another host out of the mesh, and change the mesh key.
                         All hosts drop it at once. You then confirm the hosts that get the new key. Can be repeated.
-                        If the host has an SSH key that can run 'onlink invite', revoke that key first.
+                        It names the join tokens with which a thief could fetch the new key. Revoke those first.
                         $ onlink remove c
                         $ onlink remove c --keep-key"""),
                 new Command("forget", CHANGE, with(PLACE, Options.YES, Options.APPROVER), KeyCommands::forget, """
@@ -358,6 +396,12 @@ final class CommandTable {
                 $ onlink network docker --apply                    # connect Docker
                 $ onlink COMMAND --help                            # flags and examples of a command
                 $ onlink --help --all                              # also the commands that units run""");
+    }
+
+    private static int status(Invocation call) throws ConfigException, ExitException {
+        AgentClient agent = AgentLookup.find(call);
+        new Tokens(call, agent).updateSummary();
+        return AgentCommands.status(call, agent);
     }
 
     private static int runAgent(ToIntFunction<Config> agent, Invocation call) throws ConfigException {

@@ -78,6 +78,9 @@ final class ModelMesh implements AutoCloseable {
     /** These node keys belong to hosts or invitations that have the current mesh key. */
     final Set<NodeKey> withMeshKey = ConcurrentHashMap.newKeySet();
 
+    /** The agent answers with this page when a command asks for the reports of the other members. */
+    volatile String otherHosts = "";
+
     final Exclusions exclusions;
     final Path authority;
 
@@ -178,9 +181,12 @@ final class ModelMesh implements AutoCloseable {
                                 "key-file=" + directory.resolve("key"),
                                 "state-dir=" + state.path(),
                                 "run-dir=" + directory,
+                                "authority=" + directory.resolve("authority.pub"),
+                                "grant=" + directory.resolve("grant"),
                                 "service-hosts=cache@web-*")
                         .map(setting -> "\n" + setting.replace("=", "\tfile\t"))
                         .collect(Collectors.joining());
+            case "/v1/rollout" -> otherHosts;
             case "/v1/status.json" -> status();
             case "/v1/services.json" -> "{\"services\": [{\"name\": \"db\"}]}";
             default -> "";

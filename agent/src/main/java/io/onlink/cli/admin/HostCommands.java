@@ -26,6 +26,7 @@ import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.NetworkManagers;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Service;
+import io.onlink.cli.token.Tokens;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
@@ -204,7 +205,8 @@ public final class HostCommands {
                                 flag,
                                 questions,
                                 json ? call.streams().err() : call.out());
-        return call.written(Doctor.run(config, call.has(Options.FIX), firewall, json, call.out()));
+        List<Problem> tokens = new Tokens(call, AgentClient.at(config.location())).problems(config);
+        return call.written(Doctor.run(config, call.has(Options.FIX), firewall, tokens, json, call.out()));
     }
 
     public static int cleanup(Invocation call) throws ConfigException, ExitException {

@@ -17,6 +17,7 @@ import io.onlink.cli.grant.Holder;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
+import io.onlink.cli.token.Tokens;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.grant.AuthorityKey;
 import io.onlink.core.mesh.member.KnownNode;
@@ -84,6 +85,9 @@ public final class KeyCommands {
         commands.revokeListed(name, keepKey);
         String approval = commands.approve(commands.run(KeyJob.planRemoval(name, commands.signs())));
         KeyJob.Result removal = commands.plan(KeyJob.remove(name, keepKey, force, approval));
+        if (!keepKey) {
+            new Tokens(call, commands.agent).warnOfThief(name.text());
+        }
         if (removal.statement().isPresent()) {
             if (!yes && !commands.confirm("Give the new key to the hosts in the table?")) {
                 throw new ExitException(
@@ -112,7 +116,7 @@ public final class KeyCommands {
         }
     }
 
-    /** Removes the hosts of a group. Their grants are not listed, so only a new mesh key frees the group's pool. */
+    /** Removes the tokens and hosts of a group. Their grants are not listed, so only a new mesh key frees the pool. */
     private void removeGroup(String group) throws ConfigException, ExitException {
         if (directory.isEmpty()) {
             throw ExitException.config("remove: only the authority's host of a mesh with grants knows groups. Without"
@@ -122,10 +126,13 @@ public final class KeyCommands {
             session.requireMembers();
             Granting granting = session.granting();
             if (!granting.knows(group)) {
-                throw new ExitException(1, "the authority has no pool for a group " + Problem.word(group));
+                throw new ExitException(
+                        1,
+                        "the authority has no pool for a group " + Problem.word(group) + "; see 'onlink token list'");
             }
             List<Holder> hosts = granting.hostsOf(group);
             granting.requireRoomForRemovals(hosts.size());
+            new Tokens(call, agent).revokeAll(group);
             for (Holder host : hosts) {
                 String statement = run(KeyJob.planRemoval(new NodeName(host.name()), true))
                         .statement()

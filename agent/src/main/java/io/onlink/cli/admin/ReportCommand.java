@@ -47,7 +47,7 @@ public final class ReportCommand {
             return 0;
         }));
         print(call, "onlink config", output(call, Outcome.of(HostCommands::config)));
-        print(call, "onlink status", output(call, AgentCommands::status));
+        print(call, "onlink status", output(call, one -> AgentCommands.status(one, AgentLookup.find(one))));
         print(call, "onlink doctor", output(call, HostCommands::doctor));
         print(call, "onlink history", output(call, AgentCommands::history));
         print(call, "Onlink's routes", output(call, ReportCommand::routes));

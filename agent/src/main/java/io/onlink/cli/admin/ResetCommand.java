@@ -17,6 +17,7 @@ import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.Service;
 import io.onlink.cli.system.Undo;
+import io.onlink.cli.token.Tokens;
 import io.onlink.core.state.StateFile;
 import io.onlink.feature.access.BootScript;
 import java.io.IOException;
@@ -93,6 +94,9 @@ public final class ResetCommand {
             HostFiles.delete(file);
             call.out().println("removed: " + file);
         }
+        new Tokens(call, AgentClient.at(agent))
+                .usableHere()
+                .forEach(line -> call.out().println("kept: " + line));
         AuthorityDirectory authority = AuthorityDirectory.usual(call);
         if (authority.exists()) {
             call.out()

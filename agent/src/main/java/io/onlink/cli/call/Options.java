@@ -72,6 +72,17 @@ public final class Options {
             "DIR",
             "Add a grant, signed with the key in this directory.\nDefault: /etc/onlink/authority, if it exists.");
 
+    public static final Option GROUP =
+            required("", "GROUP", "Such as 'web-*'. With grants, new hosts get names of this form.");
+    public static final Option EXPIRES =
+            optional("--expires", "DAYS", "How long the token works: 1 to 9999 days, or never.\nDefault: 365.");
+    public static final Option POOL = optional(
+            "--subnet", "PREFIX", "With grants, the pool of the group." + Option.REPEATABLE + "\nDefault: 32 subnets.");
+    public static final Option INVITER_AT = optional(
+            "--address", "HOST[:PORT]", "Where new hosts reach this host's sshd.\nDefault: the node IP, sshd's port.");
+    public static final Option UNCHECKED = optional("--force", "", "Do not check that the token works here.");
+    public static final Option TOKEN = required("", "ID", "The ID of a token, or a group for all its tokens.");
+
     public static final Option DIR = required("", "DIR", "The directory of authority.key and authority.pub.");
     public static final Option NAME = required("--name", "NAME", "The node's name.");
     public static final Option IPS = required("--node-ip", "ADDRESS", "A node IP that it may use." + Option.REPEATABLE);

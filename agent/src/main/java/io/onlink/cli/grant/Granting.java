@@ -395,8 +395,9 @@ public final class Granting {
         long used =
                 mesh.live().stream().filter(one -> one.overlaps(List.of(first))).count();
         if (used >= Math.pow(2, space.subnetLength(first.family()) - first.length())) {
-            throw new IllegalArgumentException(
-                    "the pool " + first + " of " + pool.name() + " is full; give a larger one with --subnet");
+            throw new IllegalArgumentException("the pool " + first + " of " + pool.name()
+                    + " is full; for a larger one, run on the authority's host: onlink token create '" + pool.name()
+                    + "' --subnet PREFIX");
         }
         String name = pool.name().replace("*", key.fingerprint().substring(4, 4 + GrantReport.RANDOM_END));
         return new Holder(name, Optional.of(key), addresses, pool.prefixes());

@@ -35,10 +35,9 @@ public final class AgentCommands {
 
     private AgentCommands() {}
 
-    public static int status(Invocation call) throws ConfigException, ExitException {
+    public static int status(Invocation call, AgentClient agent) throws ExitException {
         boolean check = call.has(Options.CHECK);
         boolean json = call.wantsJson();
-        AgentClient agent = AgentLookup.find(call);
         if (call.has(Options.WATCH)) {
             if (check || json || !call.values(Options.HOST).isEmpty()) {
                 throw ExitException.config(

@@ -40,8 +40,10 @@ public final class Doctor {
      *
      * @param fix whether to apply the safe repairs first
      * @param firewall offers to open the firewall
+     * @param tokens the problems of this host's join tokens
      */
-    public static int run(Config config, boolean fix, FirewallOffer firewall, boolean json, PrintStream out)
+    public static int run(
+            Config config, boolean fix, FirewallOffer firewall, List<Problem> tokens, boolean json, PrintStream out)
             throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             DoctorChecks first = new DoctorChecks(config, kernel);
@@ -68,6 +70,7 @@ public final class Doctor {
             if (config.authority().isPresent()) {
                 now.checked.add("grant");
             }
+            now.problems.addAll(tokens);
             Stream<Problem> known = agent.orElse(List.of()).stream().filter(one -> !fixed.contains(one));
             List<Problem> all = Problem.causesAmong(
                             Stream.concat(now.problems.stream(), known).toList())

@@ -98,7 +98,7 @@ public final class HostFiles {
     }
 
     /** Deletes a directory with all its content. It follows no symbolic link. */
-    static void deleteTree(Path top) throws ExitException {
+    public static void deleteTree(Path top) throws ExitException {
         if (Files.isDirectory(top, LinkOption.NOFOLLOW_LINKS)) {
             for (String name : Objects.requireNonNullElse(top.toFile().list(), new String[0])) {
                 deleteTree(top.resolve(name));

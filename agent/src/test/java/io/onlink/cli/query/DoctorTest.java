@@ -61,8 +61,8 @@ class DoctorTest {
                 "--node-name=a", "--subnet=10.42.1.0/24", "--run-dir=" + directory, "--state-dir=" + directory));
         Config config = FreshHost.reader().read(all, Map.of("ONLINK_CONFIG", "/dev/null"));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        int status =
-                Doctor.run(config, fix, inTheWay -> false, json, new PrintStream(out, true, StandardCharsets.UTF_8));
+        int status = Doctor.run(
+                config, fix, inTheWay -> false, List.of(), json, new PrintStream(out, true, StandardCharsets.UTF_8));
         return status + ": " + out.toString(StandardCharsets.UTF_8);
     }
 

@@ -1,0 +1,191 @@
+package io.onlink.cli.token;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.http.Json;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.Answers;
+import io.onlink.cli.query.AgentLookup;
+import io.onlink.cli.system.HostSettings;
+import io.onlink.control.StatusPage;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.core.status.Report;
+import io.onlink.feature.report.TokenReport;
+import io.onlink.feature.report.TokenSummary;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** This class lists and revokes the join tokens that invite into the mesh of one settings file. */
+public final class Tokens {
+    private final Invocation call;
+    private final AgentClient agent;
+    private final HostSettings settings;
+    private final AuthorizedKeys keys;
+    private final Instant now = Instant.now();
+
+    public Tokens(Invocation call, AgentClient agent) throws ExitException {
+        this.call = call;
+        this.agent = agent;
+        this.settings = new HostSettings(call);
+        this.keys = AuthorizedKeys.ofThisUser(call.streams().err());
+    }
+
+    /** The command {@code onlink token list}. */
+    public static int list(Invocation call) throws ConfigException, ExitException {
+        Tokens tokens = new Tokens(call, AgentLookup.find(call));
+        tokens.settings.checkPermission();
+        tokens.updateSummary();
+        Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
+        List<List<String>> rows = new ArrayList<>(List.of(List.of("ID", "GROUP", "EXPIRES", "STATE")));
+        List<Map<String, Object>> objects = new ArrayList<>();
+        for (JoinToken token : tokens.all()) {
+            TokenSummary one = token.summary();
+            String fault = TokenCheck.fault(token, config, tokens.now)
+                    .map(Problem::text)
+                    .orElse("");
+            String state = fault.isEmpty() ? "ok" : fault.substring(one.title().length() + 1);
+            rows.add(List.of(one.id(), one.group(), one.expiryDay(), state));
+            String expires = one.expiry().map(Instant::toString).orElse("");
+            objects.add(Json.object("id", one.id(), "group", one.group(), "expires", expires, "problem", fault));
+        }
+        if (call.wantsJson()) {
+            call.out().print(Json.lines(objects));
+        } else {
+            call.out().print(objects.isEmpty() ? "This host accepts no join token.\n" : StatusPage.table(rows));
+            tokens.elsewhere().forEach(one -> call.out().println(one.fact()));
+        }
+        return call.written(0);
+    }
+
+    /** The command {@code onlink token revoke}. It needs no running agent. */
+    public static int revoke(Invocation call) throws ConfigException, ExitException {
+        String word = call.value(Options.TOKEN, "");
+        if (word.isEmpty()) {
+            throw ExitException.config("give the ID or the group of a token; 'onlink token list' shows both");
+        }
+        Tokens tokens = new Tokens(call, AgentLookup.find(call));
+        tokens.settings.checkPermission();
+        boolean found = tokens.revokeAll(word);
+        tokens.elsewhere().stream()
+                .filter(one -> one.id.isEmpty() || one.id.equalsIgnoreCase(word) || one.group.equals(word))
+                .forEach(one -> call.out().println("warning: " + one.withAdvice()));
+        if (!found) {
+            throw new ExitException(
+                    1, "this host accepts no token " + Problem.printable(word) + "; see 'onlink token list'");
+        }
+        call.out()
+                .println("Hosts that have joined stay. If the user data has leaked, look for strangers in"
+                        + " 'onlink members', and run: onlink key rotate");
+        return call.written(0);
+    }
+
+    /** Deletes the tokens with this ID or group, and prints a line for each. Returns whether there was one. */
+    public boolean revokeAll(String word) throws ExitException {
+        List<JoinToken> chosen =
+                all().stream().filter(one -> one.isCalled(word)).toList();
+        keys.delete(line -> JoinToken.parse(line).filter(chosen::contains).isPresent());
+        updateSummary();
+        chosen.forEach(one -> call.out().println("Revoked " + one.summary().title() + "."));
+        return !chosen.isEmpty();
+    }
+
+    private List<JoinToken> all() throws ExitException {
+        return keys.lines().stream()
+                .flatMap(line -> JoinToken.parse(line).stream())
+                .filter(token ->
+                        token.settingsFile().normalize().equals(settings.file().normalize()))
+                .toList();
+    }
+
+    /** Tells the agent which tokens there are, if this user may. People can edit {@code authorized_keys} by hand. */
+    public void updateSummary() {
+        Path state = agent.location().stateDir();
+        try {
+            // A container sees the state directory of its host, but not the keys.
+            if (Files.isWritable(state) && !call.isInImage()) {
+                TokenReport.file(state)
+                        .keep(all().stream().map(JoinToken::summary).toList());
+            }
+        } catch (ExitException unreadable) {
+            // The last summary stays, and 'onlink doctor' names the error.
+        }
+    }
+
+    /** Returns a note for each token that does not work, or that expires soon. */
+    public List<Problem> problems(Config config) {
+        updateSummary();
+        List<Problem> problems = new ArrayList<>();
+        try {
+            for (JoinToken token : all()) {
+                Optional<Problem> fault = TokenCheck.fault(token, config, now);
+                (fault.isPresent() ? fault : token.summary().expiryNote(now)).ifPresent(problems::add);
+            }
+        } catch (ExitException e) {
+            problems.add(Code.UNJUDGED.note("join tokens: " + e.text()));
+        }
+        return problems;
+    }
+
+    /** Returns a line for each unexpired token of this host, with the command that revokes it. */
+    public List<String> usableHere() {
+        try {
+            return all().stream()
+                    .map(JoinToken::summary)
+                    .filter(token -> !token.hasExpired(now))
+                    .map(token -> "this host accepts " + token.title() + "; to revoke it: " + token.revocation())
+                    .toList();
+        } catch (ExitException e) {
+            return List.of("this host may accept join tokens: " + e.text());
+        }
+    }
+
+    /** Names the tokens of all members with which a removed host could fetch the next mesh key. */
+    public void warnOfThief(String removed) {
+        List<String> lines = new ArrayList<>(usableHere());
+        elsewhere().stream().filter(one -> !one.host.equals(removed)).forEach(one -> lines.add(one.withAdvice()));
+        if (!lines.isEmpty()) {
+            call.out()
+                    .println("warning: if " + removed + " had the user data of a join token, a thief can fetch any"
+                            + " new mesh key. Revoke that token, and only then change the key.");
+            lines.forEach(line -> call.out().println("  " + line));
+        }
+    }
+
+    /** Another member reports this token. The ID is empty for the rest of a list that did not fit into the report. */
+    private record Reported(String host, String id, String group) {
+        String fact() {
+            return host + " accepts "
+                    + (id.isEmpty() ? "further join tokens" : new TokenSummary(id, group, Optional.empty()).title());
+        }
+
+        String withAdvice() {
+            return fact() + "; run on " + host + ": onlink token " + (id.isEmpty() ? "list" : "revoke " + id);
+        }
+    }
+
+    /** Asks the other members for their tokens. Only a checked ID becomes a part of a printed command. */
+    private List<Reported> elsewhere() {
+        List<Reported> reported = new ArrayList<>();
+        for (Answers.OtherHost host : agent.otherHosts().orElse(List.of())) {
+            for (String list : host.settings().getOrDefault(Report.TOKENS, List.of())) {
+                for (String entry : list.split(",", -1)) {
+                    reported.add(
+                            entry.matches("[0-9a-f]{8} (-|[\\w.-]+\\*)")
+                                    ? new Reported(host.name().text(), entry.substring(0, 8), entry.substring(9))
+                                    : new Reported(host.name().text(), "", ""));
+                }
+            }
+        }
+        return reported.stream().distinct().toList();
+    }
+}
