@@ -423,6 +423,53 @@ class GrantLifeTest {
     }
 
     @Test
+    void handSignedGrantOutlastsARotationAndIsNotCalledRevoked() {
+        run("authority sign " + mesh.authority + " --node-ip=192.0.2.7 --subnet=10.50.7.0/24 --name=x");
+        run("key rotate");
+
+        assertThat(run("invite y " + address(2) + " --subnet 10.50.7.0/24").err())
+                .contains("is taken by x");
+        assertThat(run("remove x --keep-key").err()).contains("does not know the node key of x");
+    }
+
+    @Test
+    void stolenHostDoesNotSurviveUnderItsEarlierName() {
+        Printed old = joined("b", 1);
+        join(granted("c", address(1), " --rename b"));
+        join(old);
+
+        run("remove c --yes");
+
+        assertThat(mesh.members).isEmpty();
+        assertThat(mesh.exclusions.isRemoved(old.node())).isTrue();
+    }
+
+    @Test
+    void outdatedGrantCanBeRevokedAfterItsSubnetHasPassedOn() {
+        Printed old = granted("b", address(1), "");
+        run("key rotate");
+        assertThat(joined("c", 2).prefix()).isEqualTo(old.prefix());
+
+        assertThat(run("invite b " + address(1) + " --renew").err()).contains("--replace in place of --renew");
+        Printed successor = granted("b", address(1), " --replace");
+
+        assertThat(mesh.exclusions.isRemoved(old.node())).isTrue();
+        assertThat(successor.prefix()).isNotEqualTo(old.prefix());
+    }
+
+    @Test
+    void olderFormOfInviteSharesARangeButNoSubnet() {
+        String invite = "invite --authority=" + mesh.authority + " --node-ip=192.0.2.7 --node-name=";
+        assertThat(run(invite + "x --subnet=10.50.16.0/20").status()).isZero();
+
+        Result second = run(invite + "y --subnet=10.50.16.0/20");
+
+        assertThat(second.status()).isZero();
+        assertThat(second.err()).contains("warning: 10.50.16.0/20 is taken by x");
+        assertThat(run(invite + "z --subnet=10.50.17.0/24").status()).isEqualTo(78);
+    }
+
+    @Test
     void damagedListDoesNotStopARotation() throws IOException {
         Files.writeString(mesh.authority.resolve("ended"), "damaged");
 

@@ -106,11 +106,15 @@ public final class KeyCommands {
             return;
         }
         try (GrantSession session = session()) {
-            session.granting().remove(name.text());
             if (keepKey) {
+                session.granting().remove(name.text());
                 session.granting().requireRoomForRemovals(1);
+            } else {
+                session.granting().expel(name.text());
             }
-            var unused = session.commit();
+            session.commit().stream()
+                    .filter(grant -> !grant.name().equals(name.text()))
+                    .forEach(grant -> call.out().println("Revoked " + grant.name() + ", another name of that host."));
         } catch (IllegalArgumentException e) {
             throw refusal(e);
         }
@@ -123,6 +127,7 @@ public final class KeyCommands {
                     + " grants, end the hosts, and run: onlink token revoke " + Problem.word(group));
         }
         try (GrantSession session = session()) {
+            session.requireWritable();
             session.requireMembers();
             Granting granting = session.granting();
             if (!granting.knows(group)) {

@@ -13,6 +13,7 @@ import io.onlink.core.mesh.claim.SubnetPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -74,6 +75,25 @@ final class FreeSpace {
             if (other.overlaps(List.of(subnet)) || other.addresses().stream().anyMatch(subnet::contains)) {
                 throw new IllegalArgumentException(subnet + " is taken by " + other.name() + "; choose another subnet");
             }
+        }
+    }
+
+    /**
+     * Works like {@link #checkSubnet}, but several hosts may share a range that has room for more than one subnet.
+     *
+     * @return a warning if the range is shared
+     */
+    Optional<String> checkRange(Prefix range) {
+        try {
+            checkSubnet(range);
+            return Optional.empty();
+        } catch (IllegalArgumentException taken) {
+            boolean inUse = mesh.members().stream()
+                    .anyMatch(own.negate().and(one -> range.isWithin(Set.copyOf(one.prefixes()))));
+            if (inUse || (isInOverlay(range) && range.length() >= subnetLength(range.family()))) {
+                throw taken;
+            }
+            return Optional.of(String.valueOf(taken.getMessage()));
         }
     }
 

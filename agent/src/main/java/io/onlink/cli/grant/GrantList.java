@@ -1,5 +1,6 @@
 package io.onlink.cli.grant;
 
+import io.onlink.base.key.NodeKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,8 +45,8 @@ public final class GrantList {
     }
 
     /**
-     * Makes this grant the latest valid one. An outdated entry is deleted, together with all others of its node key, if
-     * the new grant takes its name or one of its prefixes.
+     * Makes this grant the latest valid one. If it takes the name or a prefix of an outdated entry, all entries of that
+     * node key lose their prefixes. They stay under the other names, so that {@code onlink remove} can revoke them.
      */
     public void add(Holder grant) {
         if (!latest(valid, grant::isSameHolder).equals(Optional.of(grant))) {
@@ -55,7 +56,17 @@ public final class GrantList {
         List<Holder> displaced = outdated.stream()
                 .filter(one -> one.name().equals(grant.name()) || one.overlaps(grant.prefixes()))
                 .toList();
-        outdated.removeIf(one -> displaced.stream().anyMatch(one::isSameHolder));
+        outdated.removeIf(one -> one.name().equals(grant.name()));
+        outdated.replaceAll(one -> displaced.stream().anyMatch(one::isSameHolder)
+                ? new Holder(one.name(), one.key(), one.addresses(), List.of())
+                : one);
+    }
+
+    /** Returns whether another holder has got a name or a prefix of an outdated grant of this node key. */
+    boolean isDisplaced(NodeKey key) {
+        return outdated.stream()
+                .anyMatch(one ->
+                        one.key().equals(Optional.of(key)) && one.prefixes().isEmpty());
     }
 
     /** Makes the chosen outdated grants valid again, because their holder has the mesh key or is about to get it. */

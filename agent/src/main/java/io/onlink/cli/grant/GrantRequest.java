@@ -54,6 +54,7 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
             throw ExitException.config("a grant is for one address; run: onlink invite NAME ADDRESS");
         }
         try (GrantSession session = GrantSession.open(authority, agent, err())) {
+            session.requireWritable();
             session.requireMembers();
             Granting granting = session.granting();
             NodeKeyPair key = granting.newKey(new SecureRandom());

@@ -13,8 +13,10 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session lets one command at a time change the authority's list. It holds the list's lock, gives the command a
@@ -23,17 +25,27 @@ import java.util.List;
 public final class GrantSession implements AutoCloseable {
     private final AuthorityDirectory authority;
     private final AgentClient agent;
-    private final SettingsLock lock;
+    private final PrintStream err;
+
+    /** A directory on a read-only medium has no lock, and its list stays as it is. */
+    private final @Nullable SettingsLock lock;
+
     private final GrantList list;
     private MeshFacts mesh;
     private Granting granting;
     private boolean complete;
 
-    private GrantSession(AuthorityDirectory authority, AgentClient agent, SettingsLock lock, Config config)
+    private GrantSession(
+            AuthorityDirectory authority,
+            AgentClient agent,
+            @Nullable SettingsLock lock,
+            Config config,
+            PrintStream err)
             throws ExitException {
         this.authority = authority;
         this.agent = agent;
         this.lock = lock;
+        this.err = err;
         this.list = authority.read();
         this.mesh = readMesh(config);
         this.granting = new Granting(mesh, list);
@@ -50,13 +62,13 @@ public final class GrantSession implements AutoCloseable {
     /** Opens a session for a host with these settings. The agent need not be running. */
     static GrantSession open(AuthorityDirectory authority, AgentClient agent, Config config, PrintStream err)
             throws ExitException {
-        SettingsLock lock = authority.lock(err);
+        SettingsLock lock = Files.isWritable(authority.path()) ? authority.lock(err) : null;
         GrantSession session = null;
         try {
-            session = new GrantSession(authority, agent, lock, config);
+            session = new GrantSession(authority, agent, lock, config, err);
             return session;
         } finally {
-            if (session == null) {
+            if (session == null && lock != null) {
                 lock.close();
             }
         }
@@ -87,6 +99,16 @@ public final class GrantSession implements AutoCloseable {
         }
     }
 
+    /** Fails if the list cannot be stored. A command that chooses subnets would otherwise choose them twice. */
+    public void requireWritable() throws ExitException {
+        if (lock == null) {
+            throw new ExitException(
+                    ExitException.NOT_WRITTEN,
+                    "cannot write the list of grants in " + authority.path()
+                            + "; the directory is missing or read-only");
+        }
+    }
+
     /** Reads the facts of the mesh again, after a change of the mesh key. */
     public void refresh() throws ExitException {
         mesh = readMesh(mesh.config());
@@ -106,7 +128,12 @@ public final class GrantSession implements AutoCloseable {
                     grant.addresses().isEmpty() ? Ipv4.ANY : grant.addresses().get(0);
             revoke(new KnownNode(new NodeName(grant.name()), address, grant.key(), KnownNode.Granted.OWN_KEY, 0));
         }
-        authority.write(list);
+        granting.warnings().forEach(warning -> err.println("onlink: warning: " + warning));
+        if (lock == null) {
+            err.println("onlink: warning: " + authority.path() + " is read-only, so its list of grants stays as it is");
+        } else {
+            authority.write(list);
+        }
         return granting.revocations();
     }
 
@@ -118,6 +145,8 @@ public final class GrantSession implements AutoCloseable {
 
     @Override
     public void close() throws ExitException {
-        lock.close();
+        if (lock != null) {
+            lock.close();
+        }
     }
 }

@@ -59,6 +59,7 @@ public final class Granting {
     private final MeshFacts mesh;
     private final GrantList list;
     private final List<Holder> revocations = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     /**
      * The user has asked for a grant with these values.
@@ -90,6 +91,11 @@ public final class Granting {
     void adoptGrantsInUse(Authority signer) {
         Set<List<?>> listed = new HashSet<>();
         list.valid.forEach(one -> listed.add(List.of(one.name(), one.key())));
+        // The entry of a group stands for all its hosts, also for a host that claims to be a lasting one.
+        list.valid.stream()
+                .filter(Holder::isGroup)
+                .flatMap(group -> hostsOf(group.name()).stream())
+                .forEach(host -> listed.add(List.of(host.name(), host.key())));
         for (Advertisement claim : mesh.claims()) {
             String name = claim.name().text();
             if (claim.isEphemeral() || !claim.grant().namesKey() || listed.contains(List.of(name, claim.key()))) {
@@ -114,6 +120,11 @@ public final class Granting {
     /** Returns the grants that the members must refuse before the list is stored, one for each name and node key. */
     List<Holder> revocations() {
         return List.copyOf(revocations);
+    }
+
+    /** Returns what the user should know about the decisions so far. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Returns whether a member or a valid grant has this name. */
@@ -198,7 +209,12 @@ public final class Granting {
                                     + there.get().name() + " in place of --renew"
                             : "invite that host without --renew"));
         }
-        return grantAgain(wish.name, wish, keyOf(wish.name, given));
+        NodeKey key = keyOf(wish.name, given);
+        if (list.isDisplaced(key)) {
+            throw new IllegalArgumentException(wish.name + " has missed a change of the mesh key, and another host has"
+                    + " got a part of its grant; give --replace in place of --renew");
+        }
+        return grantAgain(wish.name, wish, key);
     }
 
     /**
@@ -361,9 +377,11 @@ public final class Granting {
         List<Prefix> prefixes = new ArrayList<>(wish.lans);
         if (wish.subnets.isEmpty() && !divided && mesh.config().isSet(Setting.OVERLAY_CIDR)) {
             prefixes.addAll(mesh.config().overlay());
+        } else if (!wish.subnets.isEmpty()) {
+            wish.subnets.forEach(subnet -> space.checkRange(subnet).ifPresent(warnings::add));
+            prefixes.addAll(wish.subnets);
         } else {
-            List<Prefix> kept = wish.subnets.isEmpty() ? prefixesOf(wish.name, named(wish.name)) : List.of();
-            prefixes.addAll(prefixes(wish, kept, named(wish.name)));
+            prefixes.addAll(prefixes(wish, prefixesOf(wish.name, named(wish.name)), named(wish.name)));
         }
         Holder grant = new Holder(wish.name, Optional.of(key), wish.addresses, prefixes);
         list.add(grant);
@@ -428,6 +446,19 @@ public final class Granting {
         }
     }
 
+    /** Revokes the earlier names of a host too, even if it runs under one of them, as a thief would let it. */
+    public void expel(String name) {
+        Holder self = mesh.member(mesh.config().nodeName()).orElseThrow();
+        List<Holder> earlier = list.valid.stream()
+                .filter(one -> !one.isSameHolder(self))
+                .filter(one -> GrantList.latest(list.valid, one::isSameHolder)
+                        .filter(named(name))
+                        .isPresent())
+                .toList();
+        remove(name);
+        revoke(earlier::contains);
+    }
+
     private void revokeName(String name) {
         if (name.equals(mesh.config().nodeName())) {
             throw new IllegalArgumentException(name + " is this host, which has the authority; move the authority to"
@@ -437,6 +468,11 @@ public final class Granting {
         revokeAliases(name);
         // A list from a backup may lack the key that the member has now.
         mesh.member(name).filter(member -> member.key().isPresent()).ifPresent(list.valid::add);
+        if (mesh.member(name).isEmpty()
+                && list.valid.stream().anyMatch(named(name).and(one -> one.key().isEmpty()))) {
+            warnings.add("the authority does not know the node key of " + name + ". A grant that 'onlink authority sign"
+                    + " --node-key' has made for it may work until the mesh key changes");
+        }
         revoke(named(name));
     }
 
@@ -515,7 +551,9 @@ public final class Granting {
             inUse.add(member.name());
             member.key().ifPresent(inUse::add);
         }
-        List<Holder> hosts = list.valid.stream().filter(one -> !one.isGroup()).toList();
+        // An entry without a key is a group, or was signed by hand. Its holder can get the mesh key later.
+        List<Holder> hosts =
+                list.valid.stream().filter(one -> one.key().isPresent()).toList();
         // A host that was renamed a moment ago is known only by its new name.
         hosts.stream()
                 .filter(one -> inUse.contains(one.name()))

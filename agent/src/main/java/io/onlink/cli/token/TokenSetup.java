@@ -121,6 +121,7 @@ public final class TokenSetup {
             throws ConfigException, ExitException {
         var unusedKey = authority.usableKey();
         try (GrantSession session = GrantSession.open(authority, agent, err)) {
+            session.requireWritable();
             session.requireMembers();
             Holder pool = session.granting().pool(group, given);
             var unused = session.commit();

@@ -151,6 +151,22 @@ class GrantingTest {
         assertThatThrownBy(() -> rules().invite(wish("twin", "192.0.2.6"), NEW)).hasMessageContaining("taken by db");
     }
 
+    @Test
+    void hostOfAGroupStaysInItAlthoughItClaimsToLast() throws ConfigException {
+        AuthorityKey.Files authority = AuthorityKey.generate();
+        String host = "web-0a1b2c3d " + key(6) + " 192.0.2.7 ";
+        live.add(Holder.parse(host + "10.50.1.0/24"));
+        claims.add(KeyedClaim.of("web-0a1b2c3d 192.0.2.7 10.50.1.0/24", NodeKeyPair.generate(new SplittableRandom(6)))
+                .grant(AuthorityKey.parse(authority.privatePem())
+                        .sign(Holder.parse(host + "10.50.0.0/23").grant()))
+                .signed());
+        Granting rules = rules();
+
+        rules.adoptGrantsInUse(Authority.parse(authority.publicPem()));
+
+        assertThat(rules.hostsOf("web-*")).map(Holder::name).containsExactly("web-0a1b2c3d");
+    }
+
     /** The backup is older than the member "old", and still has an earlier holder of that member's subnet. */
     @ParameterizedTest
     @CsvSource({"true, 2, 10.50.99.0/24", "false, 2, add --node-key", "true, 3, add --node-key"})
