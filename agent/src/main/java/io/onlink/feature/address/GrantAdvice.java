@@ -50,12 +50,22 @@ public record GrantAdvice(Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp) {
 
     /** Returns the advice for a host that was removed. It also fits a mesh without grants. */
     public String afterRemoval() {
-        return config.grant().isPresent() ? invite("") : "run " + Problem.inviteAny(false);
+        return config.grant().isPresent() ? invite("", isAddressCertain()) : "run " + Problem.inviteAny(false);
     }
 
     /** Returns the advice for a host that has a grant, but lacks the mesh key or the addresses of the members. */
     public String reconnection() {
-        return hasAuthorityHere(config) ? "run here: onlink set seed=ADDRESS-OF-A-MEMBER" : renewal();
+        return hasAuthorityHere(config)
+                ? "copy the key file of a member after 'onlink key save' there, and run here: onlink set"
+                        + " seed=ADDRESS-OF-THAT-MEMBER"
+                : invite(" --renew", isAddressCertain());
+    }
+
+    /** A host that reaches no member cannot know whether a translated address still leads to it. */
+    private boolean isAddressCertain() {
+        boolean privateSeeds = config.seeds().stream()
+                .allMatch(seed -> seed.address().filter(Ipv4::isPrivate).isPresent());
+        return address().equals(nodeIp) && (!nodeIp.isPrivate() || privateSeeds);
     }
 
     /** Returns the advice for a host whose settings have another name than its grant, which is for {@code old}. */
@@ -67,7 +77,15 @@ public record GrantAdvice(Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp) {
     }
 
     private String invite(String flags) {
-        return config.sharedNat()
+        return invite(flags, true);
+    }
+
+    /** The invitation has the mesh key, so this host fetches it unless the authority's host can reach this host. */
+    private String invite(String flags, boolean reachable) {
+        if (config.ephemeral() && config.nodeName().matches(".+[0-9a-f]{" + GrantReport.RANDOM_END + "}")) {
+            return "replace this host, because a host of a group gets its grant only from a join token";
+        }
+        return config.sharedNat() || !reachable
                 ? "run here: ssh root@AUTHORITY-HOST " + command(flags) + " | onlink join"
                 : "run on the authority's host: " + command(flags) + " | ssh root@" + address() + " onlink join";
     }

@@ -73,7 +73,8 @@ public final class GrantReport implements Subsystem {
             to.problem(Code.ACCESS
                     .note("the access rules do not stop a hostile member: the grants of " + Problem.some(wide)
                             + " cover other hosts' subnets, or name no node key")
-                    .advise("to give each of them a new grant, which interrupts its traffic, run on the authority's"
+                    .advise("if one of them has the authority, move that to another member first. To give each of them"
+                            + " a new grant, which interrupts its traffic, run on the authority's"
                             + " host: onlink invite NAME ADDRESS --replace | ssh root@ADDRESS onlink join"));
         }
     }
