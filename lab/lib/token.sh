@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The join token of docs/autoscaling.md, with that page's commands and a real sshd on C and D. cloud-init itself does not run.
+# A real sshd and a real cloud-init for the hosts of systemd.sh, and the join tokens of docs/autoscaling.md.
 # To be sourced after scenario.sh.
 
 # The packages are not installed on this machine, so that no service starts.
@@ -10,14 +10,19 @@ need_sshd() {
 }
 
 # start_sshd HOST PERMIT_ROOT_LOGIN: the host sees no SSH keys of this machine. Its host key is added to known_hosts in LAB_RUN.
+# The host keeps its keys, but needs this function again after each boot.
 start_sshd() {
   # shellcheck disable=SC2016 # expanded on the host
   at "$1" 'for package in '"${SSHD@Q}"'/*.deb; do dpkg-deb --fsys-tarfile "$package" | tar -C / --keep-directory-symlink -x; done
-    for directory in /etc/ssh ~root/.ssh /run/sshd; do mount --mkdir -t tmpfs -o mode=700 ssh $directory; done
+    for directory in /etc/ssh ~root/.ssh /run/sshd; do
+      install -d -m 700 /var/lab-ssh$directory && mount --mkdir --bind /var/lab-ssh$directory $directory
+    done
     id sshd >/dev/null 2>&1 || useradd --system sshd
     usermod -p "*" root
-    ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/ssh_host_ed25519_key
-    /usr/sbin/sshd -f /dev/null -h /etc/ssh/ssh_host_ed25519_key -o "Subsystem=sftp internal-sftp" -o PermitRootLogin='"$2"
+    key=/etc/ssh/ssh_host_ed25519_key
+    [ -e $key ] || ssh-keygen -q -t ed25519 -N "" -f $key
+    printf "%s\n" "HostKey $key" "Subsystem sftp internal-sftp" "PermitRootLogin '"$2"'" >/etc/ssh/sshd_config
+    /usr/sbin/sshd'
   say "${NODE_IP[$1]} $(at "$1" 'cat /etc/ssh/ssh_host_ed25519_key.pub')" >>"$LAB_RUN/known_hosts"
 }
 
@@ -28,33 +33,57 @@ allow_login() {
   for host in "${@:2}"; do at "$1" 'cat ~root/.ssh/id_ed25519.pub' | at "$host" 'cat >>~root/.ssh/authorized_keys'; done
 }
 
-# documented ADDRESS: prints the commands that this address of sed selects from the page.
-documented() { sed -n "$1s/^    //p" "$REPO/docs/autoscaling.md" | grep . || die "docs/autoscaling.md lacks $1"; }
-
-serve_token() {
-  local host
-  enter c "cd /srv; $(documented /ssh-keygen/)"
-  at c 'cat /srv/onlink-join.pub' | at d 'cat >/srv/onlink-join.pub'
-  for host in c d; do start_sshd "$host" forced-commands-only; done
-  accept_token +30 c d
+# documented_line PAGE PATTERN SCRIPT: prints the first command of the page with that pattern, changed by sed.
+documented_line() {
+  grep -m 1 -E "^    [a-z]# .*$2" "$REPO/docs/$1" | cut -c 8- | sed "$3" | grep . || die "docs/$1 lacks $2"
 }
 
-# accept_token DAYS HOST...: DAYS has a sign.
-accept_token() {
-  local host
-  for host in "${@:2}"; do enter "$host" "cd /srv; $(documented /expiry-time/ | sed "s/+30 days/$1 days/")"; done
+CLOUD_INIT=$CACHE/cloud-init-$(os_release VERSION_CODENAME)
+need_cloud_init() {
+  need_file /usr/bin/python3 python3
+  unpack_debian "$(debian_codename)+security" "$(dpkg --print-architecture)" "$CLOUD_INIT" cloud-init \
+    python3-{attr,certifi,chardet,charset-normalizer,configobj,idna,jinja2,json-pointer,jsonpatch,jsonschema} \
+    python3-{markupsafe,netifaces,pyrsistent,requests,six,urllib3,yaml}
+  /usr/bin/python3 -m compileall -q "$CLOUD_INIT/usr/lib/python3"
 }
 
-revoke_token() {
-  local host
-  for host in c d; do enter "$host" "$(documented '/^## A stolen host/,$')"; done
+# give_user_data HOST: before its first boot, the host gets cloud-init and the file user-data.yaml of FILES.
+# cloud-init reads that file from the disk, and asks no metadata service. It runs only the modules that the file needs.
+give_user_data() {
+  local root=$LAB_RUN/$1/changes units=$LAB_RUN/$1/changes/etc/systemd/system
+  mkdir -p "$root"/{etc/cloud,usr/bin,usr/lib/python3/dist-packages} "$units"/{multi-user,cloud-init}.target.wants
+  say "$CLOUD_INIT/usr/lib/python3/dist-packages" >"$root/usr/lib/python3/dist-packages/cloud-init.pth"
+  cp "$CLOUD_INIT/usr/bin/cloud-init" "$root/usr/bin"
+  cp "$CLOUD_INIT"/lib/systemd/system/cloud-{init.target,config.target,{init,config,final}.service} "$units"
+  ln -s ../cloud-init.target "$units/multi-user.target.wants"
+  ln -s ../cloud-{init,config,final}.service "$units/cloud-init.target.wants"
+  # This file hides the directory with the settings of a machine that has cloud-init itself.
+  : >"$root/etc/cloud/cloud.cfg.d"
+  say "{datasource_list: [NoCloud], network: {config: disabled}, system_info: {distro: debian},
+    cloud_init_modules: [write-files], cloud_config_modules: [runcmd],
+    cloud_final_modules: [scripts-per-boot, scripts-user]}" >"$root/etc/cloud/cloud.cfg"
+  install -D "$FILES/user-data.yaml" "$root/var/lib/cloud/seed/nocloud-net/user-data"
+  say "instance-id: $1" >"$root/var/lib/cloud/seed/nocloud-net/meta-data"
 }
 
-# join_by_token HOST: does what the user data says.
-join_by_token() {
-  at c 'cat /srv/onlink-join' | at "$1" 'mkdir -p /run/onlink-join; umask 077; cat >/run/onlink-join/key'
-  at "$1" 'cat >/run/onlink-join/known_hosts' <"$LAB_RUN/known_hosts"
-  prints "$1" "$(documented '/^runcmd:/,/onlink join/')" .
+# cloud_init_log HOST: prints what cloud-init and the user data have printed in this boot.
+cloud_init_log() { at "$1" 'journalctl -q -o cat -u "cloud-*"'; }
+
+# cloud_init_succeeds HOST: whether cloud-init soon ends without an error. Records its log.
+cloud_init_succeeds() {
+  soon has '^(active|failed)' at "$1" 'systemctl is-active cloud-final'
+  record cloud_init_log "$1"
+  at "$1" 'systemctl -q is-active cloud-final'
 }
 
-token_is_refused() { ! join_by_token "$1" && printed 'Permission denied.*Permission denied'; }
+# boot_with_token HOST: whether a new host joins by itself.
+boot_with_token() { give_user_data "$1" && boot "$1" && cloud_init_succeeds "$1"; }
+
+# use_token HOST INVITER [COMMAND]: logs in with the key of the user data, as anyone could who has read that file.
+use_token() {
+  (umask 077 && sed -n '/BEGIN OPENSSH/,/END OPENSSH/ s/^ *//p' "$FILES/user-data.yaml" >"$FILES/token")
+  cp "$LAB_RUN/known_hosts" "$FILES"
+  enter "$1" "ssh -nT -i token -o BatchMode=yes -o UserKnownHostsFile=known_hosts root@${NODE_IP[$2]} ${3:-}"
+}
+
+token_is_refused() { ends_with 255 'Permission denied' use_token "$@"; }
