@@ -10,14 +10,15 @@
   failed_when: false
   when: onlink_key.stat.exists
 
+# Other hosts read this fact, so it holds no text from the host.
 - name: Note what the host has
   ansible.builtin.set_fact:
     onlink_host:
       name: "{{ inventory_hostname }}"
-      member: "{{ onlink_key.stat.exists }}"
+      member: "{{ onlink_key.stat.exists is true }}"
       retired: "{{ onlink_retired | bool }}"
       runs: "{{ 'ready' in onlink_answer }}"
-      ready: "{{ onlink_answer.ready | default(false) }}"
+      ready: "{{ onlink_answer.ready | default(false) is true }}"
       # Some versions of Ansible turn a number into text, so it has a fixed length.
       peers: "{{ '%05d' % onlink_answer.peers | default([]) | rejectattr('silent') | list | length }}"
   vars:
@@ -50,7 +51,9 @@
       The authority's host {{ onlink_authority }} must be a member that stays. Set onlink_authority to the host that has
       /etc/onlink/authority. To move the authority, copy that directory to another member first.
   vars:
-    onlink_signer: "{{ hostvars[onlink_authority].onlink_host | default({'member': not onlink_mesh.new, 'retired': false}) }}"
+    onlink_signer: >-
+      {{ onlink_seen | selectattr('name', 'eq', onlink_authority) | first
+         | default({'member': not onlink_mesh.new, 'retired': false}) }}
   when: >-
     onlink_grants | bool and onlink_seen | rejectattr('retired') | list | length > 0
     and (onlink_signer.retired or not (onlink_signer.member or onlink_mesh.new))

@@ -4,7 +4,9 @@
 # A new host behind 1:1 NAT learns its public address only from the members.
 - name: Try again with the public address
   ansible.builtin.include_tasks: invite.yml
-  loop: "{{ [(onlink_join.stdout | default('{}', true) | from_json).public_ip | default('')] | select | list }}"
+  loop: >-
+    {{ [(onlink_join.stdout | default('{}', true) | from_json).public_ip | default('') | string]
+       | select('match', onlink_ip_pattern) | list }}
   loop_control:
     loop_var: onlink_seen_at
 

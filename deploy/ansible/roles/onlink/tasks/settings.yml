@@ -8,6 +8,16 @@
   changed_when: (onlink_try.stdout | default('{}', true) | from_json).changed | default(false)
   failed_when: onlink_try.rc not in [0, 1]
 
+- name: Refuse a first step that changes no setting
+  ansible.builtin.fail:
+    msg: >-
+      This host asks for a first step that is no plain 'onlink set' or 'onlink unset'. Make the change by hand on the
+      host to see that step, and use the role of the host's version of Onlink.
+  ignore_errors: false
+  when: >-
+    (onlink_try.stdout | default('{}', true) | from_json).first | default([])
+    | map('join', ' ') | reject('match', onlink_step_pattern) | list | length > 0
+
 - name: Take the steps that come first
   ansible.builtin.command:
     argv: "{{ ['onlink'] + item + onlink_set_flags }}"

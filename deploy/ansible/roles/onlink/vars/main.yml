@@ -31,9 +31,27 @@ onlink_has_command: "{{ not (ansible_check_mode and (onlink_fetched or onlink_in
 onlink_fetched: "{{ onlink_copy is changed or onlink_download is changed }}"
 onlink_installed: "{{ onlink_apt is changed or onlink_again is changed or onlink_dnf is changed }}"
 
+# Some versions of Ansible take text for a template once it has passed hostvars (CVE-2024-11079). So a host's text must
+# match a pattern before it becomes a fact or an argument. A name that begins with a hyphen would become a flag.
+onlink_name_pattern: '(?!-)[A-Za-z0-9._-]{1,63}\Z'
+onlink_ip_pattern: '[0-9]{1,3}([.][0-9]{1,3}){3}\Z'
+onlink_key_pattern: '[A-Za-z0-9]{0,64}\Z'
+onlink_step_pattern: '(un)?set( [a-z][a-z0-9-]*(=[a-z0-9-]+)?)+\Z'
+
+onlink_forged_facts: "{{ query('ansible.builtin.varnames', '^onlink_') | select('in', ansible_facts) | list }}"
+onlink_forged_facts_advice: >-
+  This host has a fact with the name of a variable of the role. If your playbook sets such a variable with set_fact,
+  remove cacheable there, and run with --flush-cache. Otherwise the host has sent the fact, so delete the host from the
+  inventory, and examine it.
+
+onlink_own: "{{ onlink_address.stdout | from_json }}"
+onlink_granted_name: "{{ (onlink_own.name | default('') if onlink_host.member else onlink_new_name) | string }}"
+
 # What this run has found on the hosts of the mesh. Hosts that are out of reach, or outside --limit, are missing.
+# So is a host that has sent onlink_host as a fact of its own.
 onlink_seen: >-
-  {{ groups[onlink_group] | map('extract', hostvars) | selectattr('onlink_host', 'defined') | map(attribute='onlink_host') | list }}
+  {{ groups[onlink_group] | map('extract', hostvars) | selectattr('onlink_host', 'defined')
+     | rejectattr('ansible_facts.onlink_host', 'defined') | map(attribute='onlink_host') | list }}
 onlink_unseen: "{{ groups[onlink_group] | difference(onlink_seen | map(attribute='name') | list) }}"
 onlink_is_new_mesh: "{{ onlink_seen | selectattr('member') | list | length == 0 }}"
 
