@@ -151,7 +151,7 @@ final class CommandTable {
             new Command("add", "Commands", with(PLACE, Options.INVITER_AT, Options.UNCHECKED), TokenSetup::add, """
                     Let this host accept a token too, in a mesh without grants.
                     Reads the user data from standard input, and prints it with this host as a further inviter.
-                    $ onlink token create 'web-*' | ssh root@OTHER-MEMBER onlink token add > user-data.yaml"""),
+                    $ (umask 077; ssh root@OTHER-MEMBER onlink token add < user-data.yaml > both.yaml)"""),
             new Command("list", "Commands", PAGE, Tokens::list, """
                     Show the join tokens, and whether those of this host work.
                     $ onlink token list"""),

@@ -445,6 +445,27 @@ class GrantLifeTest {
     }
 
     @Test
+    void removalRevokesTheEarlierNameOfAnOutdatedGrant() {
+        Printed old = joined("b", 1);
+        join(granted("c", address(1), " --rename b"));
+        leave("c");
+        run("key rotate");
+
+        run("remove c --yes");
+
+        assertThat(mesh.exclusions.isRemoved(old.node())).isTrue();
+    }
+
+    @Test
+    void tokenWithAnEarlierPoolDoesNotUndoALargerOne() {
+        for (int length : List.of(23, 20, 23)) {
+            mesh.token("web-* --subnet=10.50.16.0/" + length, address(1));
+        }
+
+        assertThat(mesh.token("web-*", address(1)).err()).contains("granted 10.50.16.0/20");
+    }
+
+    @Test
     void outdatedGrantCanBeRevokedAfterItsSubnetHasPassedOn() {
         Printed old = granted("b", address(1), "");
         run("key rotate");
@@ -465,7 +486,7 @@ class GrantLifeTest {
         Result second = run(invite + "y --subnet=10.50.16.0/20");
 
         assertThat(second.status()).isZero();
-        assertThat(second.err()).contains("warning: 10.50.16.0/20 is taken by x");
+        assertThat(second.err()).contains("warning: 10.50.16.0/20 is shared with x");
         assertThat(run(invite + "z --subnet=10.50.17.0/24").status()).isEqualTo(78);
     }
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKey;
 import io.onlink.cli.ModelMesh.Result;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
@@ -124,6 +126,32 @@ class TokenCommandsTest {
                 .contains("to revoke it: onlink token revoke " + WEB)
                 .contains("run on c: onlink token revoke 0badcafe", "run on c: onlink token list")
                 .doesNotContain(JOB, "reboot");
+    }
+
+    @Test
+    void revocationNamesTheMembersThatItCannotAsk() throws IOException {
+        Files.writeString(keys, token("'web-*'", "AAAA", 2999));
+        mesh.otherHosts = "b\nc\t192.0.2.3\tnames=false\n";
+
+        assertThat(mesh.run("token revoke web-*").out()).contains("cannot ask b for tokens");
+    }
+
+    @Test
+    void listNamesAFullPool() throws IOException {
+        Files.writeString(keys, token("'web-*'", "AAAA", 2999));
+        Ipv4 address = Ipv4.parse("192.0.2.9");
+        Prefix pool = Prefix.parse("10.50.7.0/24");
+        NodeKey key = mesh.token("web-* --subnet=" + pool, address)
+                .invitation()
+                .extras()
+                .nodeKey()
+                .orElseThrow()
+                .key();
+        assertThat(mesh.run("token list").out()).doesNotContain("full");
+
+        mesh.members.put("web-0a1b2c3d", new ModelMesh.Member("web-0a1b2c3d", key, address, pool, true, true));
+
+        assertThat(mesh.run("token list").out()).contains("its pool is full");
     }
 
     @Test

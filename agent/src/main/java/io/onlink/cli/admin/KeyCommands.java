@@ -84,9 +84,13 @@ public final class KeyCommands {
         KeyCommands commands = new KeyCommands(call);
         commands.revokeListed(name, keepKey);
         String approval = commands.approve(commands.run(KeyJob.planRemoval(name, commands.signs())));
-        KeyJob.Result removal = commands.plan(KeyJob.remove(name, keepKey, force, approval));
-        if (!keepKey) {
-            new Tokens(call, commands.agent).warnOfThief(name.text());
+        KeyJob.Result removal;
+        try {
+            removal = commands.plan(KeyJob.remove(name, keepKey, force, approval));
+        } finally {
+            if (!keepKey) {
+                new Tokens(call, commands.agent).warnOfThief(name.text());
+            }
         }
         if (removal.statement().isPresent()) {
             if (!yes && !commands.confirm("Give the new key to the hosts in the table?")) {

@@ -93,7 +93,7 @@ final class FreeSpace {
             if (inUse || (isInOverlay(range) && range.length() >= subnetLength(range.family()))) {
                 throw taken;
             }
-            return Optional.of(String.valueOf(taken.getMessage()));
+            return Optional.of(String.valueOf(taken.getMessage()).replaceFirst("taken by (\\S+);.*", "shared with $1"));
         }
     }
 

@@ -400,9 +400,27 @@ public final class Granting {
         space.addMissingFamilies(prefixes, POOL_BITS);
         prefixes.forEach(space::checkSubnet);
         Holder pool = new Holder(group, Optional.empty(), List.of(), prefixes);
-        list.add(pool);
+        if (!list.valid.contains(pool)) {
+            list.add(pool);
+        }
         list.revoked.removeIf(one -> one.grant().name().equals(group));
         return pool;
+    }
+
+    /** Lists a group, and makes this pool the one for all its tokens that name no pool themselves. */
+    public Holder choosePool(String group, List<Prefix> given) {
+        Holder pool = pool(group, given);
+        list.add(pool);
+        return pool;
+    }
+
+    /** Returns whether the members use all subnets of the pool. */
+    public boolean isFull(Holder pool) {
+        Prefix first = pool.prefixes().get(0);
+        long used =
+                mesh.live().stream().filter(one -> one.overlaps(List.of(first))).count();
+        int length = new FreeSpace(mesh, list, any -> false).subnetLength(first.family());
+        return used >= Math.pow(2, length - first.length());
     }
 
     /** Grants a random name of a group to the holder of a token, who is trusted less than the operator. */
@@ -410,9 +428,7 @@ public final class Granting {
         FreeSpace space = new FreeSpace(mesh, list, any -> false);
         List<Ipv4> addresses = addresses(List.of(address), key, space, any -> false);
         Prefix first = pool.prefixes().get(0);
-        long used =
-                mesh.live().stream().filter(one -> one.overlaps(List.of(first))).count();
-        if (used >= Math.pow(2, space.subnetLength(first.family()) - first.length())) {
+        if (isFull(pool)) {
             throw new IllegalArgumentException("the pool " + first + " of " + pool.name()
                     + " is full; for a larger one, run on the authority's host: onlink token create '" + pool.name()
                     + "' --subnet PREFIX");
@@ -449,14 +465,16 @@ public final class Granting {
     /** Revokes the earlier names of a host too, even if it runs under one of them, as a thief would let it. */
     public void expel(String name) {
         Holder self = mesh.member(mesh.config().nodeName()).orElseThrow();
-        List<Holder> earlier = list.valid.stream()
-                .filter(one -> !one.isSameHolder(self))
-                .filter(one -> GrantList.latest(list.valid, one::isSameHolder)
-                        .filter(named(name))
-                        .isPresent())
+        List<Holder> all =
+                Stream.concat(list.outdated.stream(), list.valid.stream()).toList();
+        List<Holder> latest = all.stream()
+                .filter(named(name).and(one -> !one.isSameHolder(self)))
+                .filter(one -> GrantList.latest(all, one::isSameHolder).equals(Optional.of(one)))
                 .toList();
+        Predicate<Holder> ofThatHost = one -> latest.stream().anyMatch(one::isSameHolder);
+        list.revive(ofThatHost);
         remove(name);
-        revoke(earlier::contains);
+        revoke(ofThatHost);
     }
 
     private void revokeName(String name) {

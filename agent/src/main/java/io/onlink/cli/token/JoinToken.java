@@ -1,6 +1,8 @@
 package io.onlink.cli.token;
 
 import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.InputText;
+import io.onlink.base.inet.Prefix;
 import io.onlink.feature.report.TokenSummary;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -9,6 +11,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -101,6 +104,13 @@ record JoinToken(TokenSummary summary, String arguments, Optional<Pin> pin) {
     /** Returns whether the forced command names neither a group nor a host. */
     boolean isForAnyHost() {
         return arguments.replaceAll("--(?!node-name)[\\w-]+[= ]\\S+", "").isBlank();
+    }
+
+    /** Returns the pool that the forced command names, if any. Throws {@link IllegalArgumentException} if invalid. */
+    List<Prefix> pool() {
+        return InputText.values(find("--subnet[= ]+(\\S+)", arguments).orElse("")).stream()
+                .map(Prefix::parse)
+                .toList();
     }
 
     /** Returns the settings file of the mesh into which this token invites. */

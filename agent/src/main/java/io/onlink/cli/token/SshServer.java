@@ -67,6 +67,12 @@ record SshServer(List<String> settings) {
         if (values("permitrootlogin").contains("no")) {
             return Optional.of("sshd has 'PermitRootLogin no'; change that to forced-commands-only, and reload sshd");
         }
+        // A word with a wildcard may cover root.
+        List<String> allowed = values("allowusers");
+        if (values("denyusers").contains("root")
+                || (!allowed.isEmpty() && allowed.stream().noneMatch(user -> user.matches("root(@.*)?|.*[*?].*")))) {
+            return Optional.of("sshd keeps root out by AllowUsers or DenyUsers; admit root there, and reload sshd");
+        }
         if (values("pubkeyauthentication").contains("no")) {
             return Optional.of("sshd has 'PubkeyAuthentication no'; change that to yes, and reload sshd");
         }

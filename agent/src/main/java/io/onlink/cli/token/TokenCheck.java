@@ -1,8 +1,12 @@
 package io.onlink.cli.token;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
+import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.GrantSession;
+import io.onlink.cli.grant.Granting;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.report.TokenSummary;
@@ -30,20 +34,38 @@ final class TokenCheck {
         if (grants ? token.isForAnyHost() : token.asksForGroup()) {
             return outdated(summary, "it was made for a mesh " + (grants ? "without" : "with") + " grants");
         }
+        if (grants && token.asksForGroup() && isPoolFull(token, new AuthorityDirectory(authority), config)) {
+            return Optional.of(Code.TOKEN
+                    .note(summary.title() + " admits no further host, because its pool is full")
+                    .advise("for a larger pool, run: onlink token create '" + summary.group() + "' --subnet PREFIX"));
+        }
         String address = token.pin().map(JoinToken.Pin::address).orElse("-");
         return faultOfSsh(token, SshServer.read(address.equals("-") ? "127.0.0.1" : address));
     }
 
+    private static boolean isPoolFull(JoinToken token, AuthorityDirectory authority, Config config) {
+        try (GrantSession session = GrantSession.open(authority, AgentClient.at(config.location()), System.err)) {
+            Granting granting = session.granting();
+            return granting.isFull(granting.pool(token.summary().group(), token.pool()));
+        } catch (ConfigException | ExitException | IllegalArgumentException unknown) {
+            return false;
+        }
+    }
+
     static Optional<Problem> faultOfSsh(JoinToken token, SshServer server) throws ExitException {
-        TokenSummary summary = token.summary();
-        if (server.obstacle().isPresent()) {
-            return Optional.of(Code.TOKEN.note(summary.title() + " does not work, because "
-                    + server.obstacle().get()));
+        if (token.pin().isPresent()) {
+            Optional<Problem> changed = faultOfPin(token.summary(), token.pin().get(), server);
+            if (changed.isPresent()) {
+                return changed;
+            }
         }
-        if (token.pin().isEmpty()) {
-            return Optional.empty();
-        }
-        JoinToken.Pin pin = token.pin().get();
+        String title = token.summary().title();
+        return server.obstacle()
+                .map(why -> Code.TOKEN.note(title + " works only where a Match block of sshd allows it: " + why));
+    }
+
+    private static Optional<Problem> faultOfPin(TokenSummary summary, JoinToken.Pin pin, SshServer server)
+            throws ExitException {
         if (server.hostKeys().stream().noneMatch(key -> key.id().equals(pin.hostKey()))) {
             return outdated(summary, "the SSH host key of this host has changed");
         }

@@ -26,7 +26,9 @@ import io.onlink.feature.report.TokenSummary;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -123,7 +125,7 @@ public final class TokenSetup {
         try (GrantSession session = GrantSession.open(authority, agent, err)) {
             session.requireWritable();
             session.requireMembers();
-            Holder pool = session.granting().pool(group, given);
+            Holder pool = session.granting().choosePool(group, given);
             var unused = session.commit();
             err.println("the hosts of " + group + " get their subnets from " + Prefix.joined(pool.prefixes()));
         }
@@ -229,8 +231,21 @@ public final class TokenSetup {
         }
     }
 
+    /** The shell creates the file of a redirection readable by all users, who could then get the mesh key. */
+    private void protectOutput() {
+        Path output = Path.of("/proc/self/fd/1");
+        try {
+            if (call.out().equals(System.out) && Files.isRegularFile(output)) {
+                Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rw-------"));
+            }
+        } catch (IOException e) {
+            err.println("onlink: warning: cannot keep other users from reading the output: " + IoErrors.text(e));
+        }
+    }
+
     /** Prints the user data first, so that a failed output leaves no token behind. */
     private int accept(UserData data, UserData.Inviter inviter, String command) throws ExitException {
+        protectOutput();
         call.out().writeBytes(data.text().getBytes(StandardCharsets.UTF_8));
         int status = call.written(0);
         if (status != 0) {

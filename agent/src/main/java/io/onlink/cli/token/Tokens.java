@@ -12,6 +12,7 @@ import io.onlink.cli.client.Answers;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.control.StatusPage;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
@@ -62,7 +63,7 @@ public final class Tokens {
             call.out().print(Json.lines(objects));
         } else {
             call.out().print(objects.isEmpty() ? "This host accepts no join token.\n" : StatusPage.table(rows));
-            tokens.elsewhere().forEach(one -> call.out().println(one.fact()));
+            reported(tokens.askOthers()).forEach(one -> call.out().println(one.fact()));
         }
         return call.written(0);
     }
@@ -76,7 +77,7 @@ public final class Tokens {
         Tokens tokens = new Tokens(call, AgentLookup.find(call));
         tokens.settings.checkPermission();
         boolean found = tokens.revokeAll(word);
-        tokens.elsewhere().stream()
+        reported(tokens.askOthers()).stream()
                 .filter(one -> one.id.isEmpty() || one.id.equalsIgnoreCase(word) || one.group.equals(word))
                 .forEach(one -> call.out().println("warning: " + one.withAdvice()));
         if (!found) {
@@ -152,11 +153,15 @@ public final class Tokens {
     /** Names the tokens of all members with which a removed host could fetch the next mesh key. */
     public void warnOfThief(String removed) {
         List<String> lines = new ArrayList<>(usableHere());
-        elsewhere().stream().filter(one -> !one.host.equals(removed)).forEach(one -> lines.add(one.withAdvice()));
+        // A member that does not answer does not get the new key either.
+        reported(agent.otherHosts().orElse(List.of())).stream()
+                .filter(one -> !one.host.equals(removed))
+                .forEach(one -> lines.add(one.withAdvice()));
         if (!lines.isEmpty()) {
             call.out()
                     .println("warning: if " + removed + " had the user data of a join token, a thief can fetch any"
-                            + " new mesh key. Revoke that token, and only then change the key.");
+                            + " new mesh key. Revoke that token. If the key changes before that, run 'onlink key rotate'"
+                            + " afterwards.");
             lines.forEach(line -> call.out().println("  " + line));
         }
     }
@@ -173,10 +178,24 @@ public final class Tokens {
         }
     }
 
-    /** Asks the other members for their tokens. Only a checked ID becomes a part of a printed command. */
-    private List<Reported> elsewhere() {
+    /** Returns the reports of the other members, and warns of the members that have sent none. */
+    private List<Answers.OtherHost> askOthers() {
+        Optional<List<Answers.OtherHost>> others = agent.otherHosts();
+        List<NodeName> unknown = others.orElse(List.of()).stream()
+                .filter(host -> host.address().isEmpty())
+                .map(Answers.OtherHost::name)
+                .toList();
+        if (others.isEmpty() || !unknown.isEmpty()) {
+            String hosts = others.isEmpty() ? "the other members" : Problem.some(unknown);
+            call.out().println("warning: cannot ask " + hosts + " for tokens; run 'onlink token list' there");
+        }
+        return others.orElse(List.of());
+    }
+
+    /** Returns the tokens in these reports. Only a checked ID becomes a part of a printed command. */
+    private static List<Reported> reported(List<Answers.OtherHost> others) {
         List<Reported> reported = new ArrayList<>();
-        for (Answers.OtherHost host : agent.otherHosts().orElse(List.of())) {
+        for (Answers.OtherHost host : others) {
             for (String list : host.settings().getOrDefault(Report.TOKENS, List.of())) {
                 for (String entry : list.split(",", -1)) {
                     reported.add(

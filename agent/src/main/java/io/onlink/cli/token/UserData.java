@@ -39,7 +39,6 @@ record UserData(String text, TokenSummary token, SshKey publicKey) {
                 + file("inviters", "0600", inviter.toString())
                 + file("join", "0700", script())
                 + "runcmd:\n"
-                + "  # If the machine image lacks Onlink, install the package before this line.\n"
                 + "  - /var/lib/onlink-join/join\n";
         return new UserData(text, token, publicKey);
     }

@@ -68,7 +68,8 @@ public record TokenSummary(String id, String group, Optional<Instant> expiry) {
                 .note(title() + " " + predicate)
                 .run(
                         "give the autoscaler the output of \"onlink token create "
-                                + Problem.word(group.equals(NO_GROUP) ? "GROUP-*" : group) + "\", and then run",
+                                + Problem.word(group.equals(NO_GROUP) ? "GROUP-*" : group)
+                                + "\", with the flags and inviters of the old token, and then run",
                         revocation());
     }
 

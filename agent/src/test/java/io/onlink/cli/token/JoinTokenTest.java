@@ -60,6 +60,8 @@ class JoinTokenTest {
     @CsvSource(delimiter = '|', textBlock = """
             permitrootlogin forced-commands-only | 127.0.0.1     | AAAA | true  | works
             permitrootlogin no                   | 127.0.0.1     | AAAA | true  | PermitRootLogin no
+            allowusers admin                     | 127.0.0.1     | AAAA | true  | AllowUsers
+            allowusers root@10.*                 | 127.0.0.1     | AAAA | true  | works
             pubkeyauthentication no              | 127.0.0.1     | AAAA | true  | PubkeyAuthentication no
             authorizedkeysfile /etc/keys/%u      | 127.0.0.1     | AAAA | true  | AuthorizedKeysFile
             port 22                              | 127.0.0.1     | BBBB | true  | host key of this host has changed
