@@ -154,7 +154,7 @@ service_ended_with() {
 rotated_by() {
   local host old new
   old=$(metric_label "$2" onlink_gossip_key_info fingerprint)
-  prints "$2" "$1" "is now ([0-9a-f]+) on $(($# - 1)) hosts" || return
+  prints "$2" "$1" "is now ([0-9a-f]+) on $(($# - 1)) host" || return
   new=${BASH_REMATCH[1]}
   for host in "${@:2}"; do
     [[ $new != "$old" && $(metric_label "$host" onlink_gossip_key_info fingerprint) == "$new" ]] || return

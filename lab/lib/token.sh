@@ -59,7 +59,7 @@ give_user_data() {
   ln -s ../cloud-{init,config,final}.service "$units/cloud-init.target.wants"
   # This file hides the directory with the settings of a machine that has cloud-init itself.
   : >"$root/etc/cloud/cloud.cfg.d"
-  say "{datasource_list: [NoCloud], network: {config: disabled}, system_info: {distro: debian},
+  say "{datasource_list: [NoCloud], network: {config: disabled}, log_basic: false, system_info: {distro: debian},
     cloud_init_modules: [write-files], cloud_config_modules: [runcmd],
     cloud_final_modules: [scripts-per-boot, scripts-user]}" >"$root/etc/cloud/cloud.cfg"
   install -D "$FILES/user-data.yaml" "$root/var/lib/cloud/seed/nocloud-net/user-data"
