@@ -82,7 +82,7 @@ public record GrantAdvice(Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp) {
 
     /** The invitation has the mesh key, so this host fetches it unless the authority's host can reach this host. */
     private String invite(String flags, boolean reachable) {
-        if (config.ephemeral() && config.nodeName().matches(".*[^0-9a-f][0-9a-f]{" + GrantReport.RANDOM_END + "}")) {
+        if (config.ephemeral() && config.nodeName().matches(".+[0-9a-f]{" + GrantReport.RANDOM_END + "}")) {
             return "replace this host, because a host of a group gets its grant only from a join token";
         }
         return config.sharedNat() || !reachable

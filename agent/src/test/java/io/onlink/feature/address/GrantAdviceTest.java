@@ -20,6 +20,7 @@ class GrantAdviceTest {
             10.0.0.2;  --node-name=b --seed=192.0.2.1;          b 10.0.0.2 --renew | onlink join
             10.0.0.2;  --node-name=b --public-ip=203.0.113.2;   --node-ip 10.0.0.2 | onlink join
             10.0.0.2;  --node-name=web-0a1b2c3d --ephemeral=on; from a join token
+            10.0.0.2;  --node-name=web0a1b2c3d --ephemeral=on;  from a join token
             """)
     void hostThatIsOutGetsALineThatReachesOnlyThatHost(String nodeIp, String flags, String end) throws ConfigException {
         String all = "--config=/dev/null --subnet=auto --overlay-cidr=10.50.0.0/16 " + flags;
