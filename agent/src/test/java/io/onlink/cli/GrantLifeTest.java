@@ -12,20 +12,24 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -182,15 +186,16 @@ class GrantLifeTest {
         Ipv4 anywhere = address(1 + random.nextInt(12));
         Ipv4 address = member != null && random.nextBoolean() ? member.address() : anywhere;
         String group = GROUPS.get(random.nextInt(2));
+        String removal = "remove " + group;
         Optional<Printed> grant = Optional.empty();
-        switch (random.nextInt(20)) {
+        String subnet = " --subnet=10.50." + (96 + random.nextInt(8)) + ".0/24";
+        switch (random.nextInt(21)) {
             case 0, 1, 2, 3 -> grant = withNewKey(invite(name, address, ""));
             case 4, 5 -> grant = withNewKey(invite(name, address, " --replace"));
             case 6 -> grant = invite(name, anywhere, " --renew");
             case 7, 8, 9 -> grant = withNewKey(invite("h" + random.nextInt(6), address, " --rename " + name));
             case 10 -> {
                 String fresh = "old" + printed.size();
-                String subnet = random.nextBoolean() ? "" : " --subnet=10.50." + (96 + random.nextInt(8)) + ".0/24";
                 String flags = " --node-name=" + fresh + " --node-ip=" + anywhere + subnet;
                 grant = note(run("invite --authority=" + mesh.authority + flags), fresh, anywhere);
             }
@@ -199,7 +204,8 @@ class GrantLifeTest {
                 die(random.nextBoolean() || mesh.members.isEmpty() ? name : pick(mesh.members.keySet(), random));
             case 14 -> leave(name);
             case 15 -> run("remove " + name + (random.nextInt(4) == 0 ? " --yes" : " --keep-key"));
-            case 16 -> run(random.nextBoolean() ? "key rotate" : "remove " + group + " --keep-key");
+            case 16 -> run(pick(List.of("key rotate", removal + " --keep-key", removal + " --yes"), random));
+            case 17 -> grant = note(mesh.token(group + subnet, anywhere), group, anywhere);
             default -> grant = printed.isEmpty() ? grant : Optional.of(pick(printed, random));
         }
         // Some invitations are used late, or never.
@@ -227,14 +233,31 @@ class GrantLifeTest {
     void randomLivesGiveNothingToTwoHolders(int seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 120; i++) {
-            step(random);
-            assertOneHolderForEachSubnet();
-            Member member = mesh.members.get("h" + random.nextInt(6));
-            if (member != null && member.live()) {
-                assertRenews(member);
-            }
+            checkedStep(random);
         }
         assertThat(story).contains("granted", "revoked", "joins");
+    }
+
+    private void checkedStep(Random random) {
+        step(random);
+        assertOneHolderForEachSubnet();
+        Member member = mesh.members.get("h" + random.nextInt(6));
+        if (member != null && member.live()) {
+            assertRenews(member);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void randomLivesGoOnAfterAgentsHaveForgottenRemovals() {
+        Random random = new Random(1);
+        Set<Removal> removals = new HashSet<>();
+        for (int i = 0; i < 10_000 && removals.size() < Exclusions.MAX_REMOVALS + 50; i++) {
+            checkedStep(random);
+            removals.addAll(mesh.exclusions.removals());
+            story.delete(0, Math.max(0, story.length() - 20_000));
+        }
+        assertThat(removals).hasSizeGreaterThan(mesh.exclusions.removals().size() + 40);
     }
 
     @Test
@@ -317,6 +340,35 @@ class GrantLifeTest {
         assertThat(successor.prefix()).isEqualTo(old.prefix());
         assertThat(works(old)).isFalse();
         assertThat(works(successor)).isTrue();
+    }
+
+    @Test
+    void successorIsToldASubnetThatItWouldNotChoose() {
+        granted("b", address(1), " --subnet 10.50.7.0/26");
+        granted("c", address(2), "");
+
+        assertThat(run("invite b " + address(3) + " --replace").invitation().settings())
+                .contains("subnet=10.50.7.0/26");
+        assertThat(run("invite c " + address(4) + " --replace").invitation().settings())
+                .noneMatch(setting -> setting.startsWith("subnet=10."));
+    }
+
+    @Test
+    void replacementInASharedRangeGetsOnlyTheSubnetOfItsHost() {
+        String invite = "invite --authority=" + mesh.authority + " --subnet=10.50.16.0/20 --node-name=";
+        join(note(run(invite + "x --node-ip=" + address(1)), "x", address(1)).orElseThrow());
+        join(note(run(invite + "y --node-ip=" + address(2)), "y", address(2)).orElseThrow());
+
+        assertThat(granted("x", address(1), " --replace").prefix()).hasToString("10.50.16.0/24");
+        assertThat(granted("y", address(2), " --replace").prefix()).hasToString("10.50.17.0/24");
+    }
+
+    @Test
+    void olderFormOfInviteLetsAHostChooseAnySubnetAndWarns() {
+        Result result = run("invite --authority=" + mesh.authority + " --node-ip=192.0.2.7 --node-name=x");
+
+        assertThat(note(result, "x", address(1)).orElseThrow().prefix()).hasToString(ModelMesh.OVERLAY);
+        assertThat(result.err()).contains("this grant covers the subnets of all hosts");
     }
 
     @Test

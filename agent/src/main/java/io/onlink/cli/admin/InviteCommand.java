@@ -31,6 +31,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code onlink invite}: prints an {@link Invitation} to the mesh of this host. */
@@ -182,6 +183,10 @@ public final class InviteCommand {
         if (wish.name().endsWith("*")) {
             host.remove(Setting.SUBNET);
             host.put(Setting.EPHEMERAL, "true");
+        } else if (!issued.subnets().isEmpty()) {
+            host.putIfAbsent(
+                    Setting.SUBNET,
+                    issued.subnets().stream().map(Prefix::toString).collect(Collectors.joining(",")));
         }
         return issued;
     }

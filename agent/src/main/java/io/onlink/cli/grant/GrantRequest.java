@@ -15,6 +15,7 @@ import java.io.PrintStream;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,8 +34,9 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
      *
      * @param grant the content of the grant file
      * @param key the new node key; empty if the host keeps its key
+     * @param subnets the value of the new host's setting {@code subnet}; none if {@code auto} gives the granted ones
      */
-    public record Issued(Holder holder, String grant, Optional<NodeKeyPair> key) {}
+    public record Issued(Holder holder, String grant, Optional<NodeKeyPair> key, List<Prefix> subnets) {}
 
     /** Returns whether the call is for a host that has been a member: it has --renew, --rename or --replace. */
     public static boolean changesMember(Invocation call) throws ExitException {
@@ -119,8 +121,10 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
                 .distinct()
                 .forEach(name -> err().println("revoked the earlier grants of " + name));
         err().println("granted " + Prefix.joined(host.prefixes()) + " to " + host.name());
-        boolean isNew = host.key().equals(Optional.of(newKey.key()));
-        return new Issued(host, grant, isNew ? Optional.of(newKey) : Optional.empty());
+        if (!host.key().equals(Optional.of(newKey.key()))) {
+            return new Issued(host, grant, Optional.empty(), List.of());
+        }
+        return new Issued(host, grant, Optional.of(newKey), session.granting().subnetsToSet(host));
     }
 
     /** The address from which the holder of a token has connected. Nothing else that the holder sends is read. */

@@ -190,6 +190,12 @@ public final class Granting {
     private Holder takeOver(String old, Wish wish, NodeKey key) {
         revokeAliases(old);
         List<Prefix> kept = prefixesOf(old, named(old));
+        List<Prefix> used = mesh.member(old).map(Holder::prefixes).orElse(List.of());
+        if (!used.isEmpty()) {
+            // The old grant may cover a range that other hosts share.
+            kept.removeIf(this::isInOverlay);
+            kept.addAll(used);
+        }
         revokeName(old);
         return grantNewKey(wish, key, kept, old);
     }
@@ -330,7 +336,7 @@ public final class Granting {
         }
         // A list of 0.6.0 or from a backup can have one subnet under two names. A member must still be able to renew.
         boolean isMember = mesh.members().stream().anyMatch(own);
-        Set<Prefix> granted = list.valid.stream()
+        Set<Prefix> granted = Stream.concat(list.valid.stream(), revocations.stream())
                 .filter(own)
                 .flatMap(one -> one.narrow(mesh.config()).prefixes().stream())
                 .collect(Collectors.toSet());
@@ -366,26 +372,31 @@ public final class Granting {
 
     /**
      * Grants a name at any address, for {@code invite --authority DIR --node-name NAME}. Earlier grants of the name
-     * stay valid. Without a given subnet, the grant covers the whole overlay, unless another grant holds a part of it.
+     * stay valid. Without a given subnet, the grant covers the whole overlay.
      */
     Holder inviteAnywhere(Wish wish, NodeKey key) {
+        if (wish.subnets.isEmpty() && !mesh.config().isSet(Setting.OVERLAY_CIDR)) {
+            throw new IllegalArgumentException("this mesh has no overlay-cidr to choose from; add --subnet PREFIX");
+        }
         revokeAliases(wish.name);
         FreeSpace space = new FreeSpace(mesh, list, named(wish.name));
-        boolean divided = list.valid.stream()
-                .flatMap(one -> one.narrow(mesh.config()).prefixes().stream())
-                .anyMatch(space::isInOverlay);
+        wish.subnets.forEach(subnet -> space.checkRange(subnet).ifPresent(warnings::add));
         List<Prefix> prefixes = new ArrayList<>(wish.lans);
-        if (wish.subnets.isEmpty() && !divided && mesh.config().isSet(Setting.OVERLAY_CIDR)) {
-            prefixes.addAll(mesh.config().overlay());
-        } else if (!wish.subnets.isEmpty()) {
-            wish.subnets.forEach(subnet -> space.checkRange(subnet).ifPresent(warnings::add));
-            prefixes.addAll(wish.subnets);
-        } else {
-            prefixes.addAll(prefixes(wish, prefixesOf(wish.name, named(wish.name)), named(wish.name)));
-        }
+        prefixes.addAll(wish.subnets.isEmpty() ? mesh.config().overlay() : wish.subnets);
         Holder grant = new Holder(wish.name, Optional.of(key), wish.addresses, prefixes);
         list.add(grant);
         return grant;
+    }
+
+    /** Returns the subnets of this grant if its host needs them as a setting, because it would choose others itself. */
+    List<Prefix> subnetsToSet(Holder grant) {
+        FreeSpace space = new FreeSpace(mesh, list, any -> false);
+        List<Prefix> subnets =
+                grant.prefixes().stream().filter(this::isInOverlay).toList();
+        boolean oneOfEachFamily =
+                subnets.stream().map(Prefix::family).distinct().count() == subnets.size();
+        boolean usualSize = subnets.stream().allMatch(one -> one.length() == space.subnetLength(one.family()));
+        return mesh.config().isSet(Setting.OVERLAY_CIDR) && oneOfEachFamily && usualSize ? List.of() : subnets;
     }
 
     /** Lists a group such as {@code web-*}. Its hosts share one pool, so that the end of a host frees its subnet. */

@@ -232,10 +232,7 @@ class GrantingTest {
     }
 
     @Test
-    void olderFormCoversTheOverlayOnlyWhileNoGrantHoldsAPartOfIt() throws ConfigException {
-        assertThat(rules().inviteAnywhere(wish("x", "192.0.2.9"), NEW).prefixes())
-                .hasToString("[10.50.102.0/24, fd42:0:0:6600::/64]");
-
+    void grantForTheWholeOverlayHoldsNoSubnet() throws ConfigException {
         listed.clear();
         listed.add(Holder.parse("a - 192.0.2.1 10.50.0.0/16"));
         assertThat(rules().inviteAnywhere(wish("x", "192.0.2.9"), NEW).prefixes())
