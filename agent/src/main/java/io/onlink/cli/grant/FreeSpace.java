@@ -52,7 +52,8 @@ final class FreeSpace {
                             : member.name() + " is gone, and is expected back at " + address
                                     + "; if it is gone for good, run 'onlink forget' on the authority's host");
         }
-        boolean inMesh = config.isSet(Setting.OVERLAY_CIDR) && config.overlayUnreachable()
+        boolean ownsOverlay = config.isSet(Setting.OVERLAY_CIDR) && config.overlayUnreachable();
+        boolean inMesh = ownsOverlay
                 ? config.overlay().stream().anyMatch(range -> range.contains(address))
                 : Stream.concat(mesh.members().stream(), others.stream())
                         .flatMap(one -> one.prefixes().stream())

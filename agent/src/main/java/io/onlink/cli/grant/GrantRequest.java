@@ -34,7 +34,7 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
      *
      * @param grant the content of the grant file
      * @param key the new node key; empty if the host keeps its key
-     * @param subnets the value of the new host's setting {@code subnet}; none if {@code auto} gives the granted ones
+     * @param subnets those that the new host must have in its settings; none if it chooses the granted ones itself
      */
     public record Issued(Holder holder, String grant, Optional<NodeKeyPair> key, List<Prefix> subnets) {}
 

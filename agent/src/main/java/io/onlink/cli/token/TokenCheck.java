@@ -10,6 +10,7 @@ import io.onlink.cli.grant.Granting;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.report.TokenSummary;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -44,7 +45,8 @@ final class TokenCheck {
     }
 
     private static boolean isPoolFull(JoinToken token, AuthorityDirectory authority, Config config) {
-        try (GrantSession session = GrantSession.open(authority, AgentClient.at(config.location()), System.err)) {
+        PrintStream err = System.err;
+        try (GrantSession session = GrantSession.open(authority, AgentClient.at(config.location()), err)) {
             Granting granting = session.granting();
             return granting.isFull(granting.pool(token.summary().group(), token.pool()));
         } catch (ConfigException | ExitException | IllegalArgumentException unknown) {

@@ -160,8 +160,8 @@ public final class Tokens {
         if (!lines.isEmpty()) {
             call.out()
                     .println("warning: if " + removed + " had the user data of a join token, a thief can fetch any"
-                            + " new mesh key. Revoke that token. If the key changes before that, run 'onlink key rotate'"
-                            + " afterwards.");
+                            + " new mesh key. Revoke that token. If the key changes before that, run"
+                            + " 'onlink key rotate' afterwards.");
             lines.forEach(line -> call.out().println("  " + line));
         }
     }
