@@ -8,11 +8,14 @@ import io.onlink.base.key.NodeKey;
 import io.onlink.cli.ModelMesh.Member;
 import io.onlink.cli.ModelMesh.Result;
 import io.onlink.cli.admin.Invitation;
+import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.state.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -309,6 +312,9 @@ class GrantLifeTest {
         Printed moved = granted("db-1", address(2), " --renew");
         assertThat(moved.grant.nodeIps()).containsExactly(address(1), address(2));
         join(moved);
+        // The agent's file of peers follows a move only after some seconds.
+        new PeerCacheFile(StateDirectory.of(mesh.authority.resolveSibling("state")))
+                .keep(List.of(Claims.one("db-1 " + address(1) + " " + moved.prefix())));
         assertThat(mesh.token("web-*", address(1)).status()).isZero();
 
         die("db-1");

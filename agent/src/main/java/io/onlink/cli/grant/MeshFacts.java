@@ -97,8 +97,13 @@ record MeshFacts(
         List<Ipv4> addresses = new ArrayList<>();
         Optional<NodeKey> key = Optional.empty();
         if (claim != null) {
-            addresses.add(claim.publicIp());
             key = claim.key();
+            // The claim can be five seconds old, so its address counts only if the host has not moved since.
+            if (peer.behindNat()
+                    || claim.isBehindSharedNat()
+                    || claim.privateIp().equals(peer.nodeIp())) {
+                addresses.add(claim.publicIp());
+            }
         }
         // Many homes use the same private address, so a host behind shared NAT has only its placeholder.
         if (!peer.behindNat() && (claim == null || !claim.isBehindSharedNat())) {
