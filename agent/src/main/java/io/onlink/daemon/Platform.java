@@ -35,6 +35,7 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.observe.history.History;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -86,12 +87,13 @@ public interface Platform {
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.fitTo(links.subnets(), startup.linux().dump());
         guard.onChange(shared.events()::kernelChanged);
-        List<Protection> access = AccessControl.of(config, links.subnets(), guard.coversCarriers(), history)
-                .map(list::add)
-                .map(rules ->
-                        rules.protection(list.find(Services.class).orElseThrow().local()::running))
-                .stream()
-                .toList();
+        List<Protection> access = new ArrayList<>();
+        Optional<AccessControl> rules = AccessControl.of(config, links.subnets(), guard.coversCarriers(), history);
+        if (rules.isPresent()) {
+            list.add(rules.get()).watchContainers(startup.linux().dump(), shared.events()::pathsChanged);
+            access.add(rules.get()
+                    .protection(list.find(Services.class).orElseThrow().local()::running));
+        }
         BootSettings.keep(config, links.subnets(), startup.memory().directory());
         list.add(EarlyWorkloads.keeper(config, links.subnets(), startup.memory().directory()));
         WireGuardKeyPair wireGuard = startup.nodeKey().wireGuard();

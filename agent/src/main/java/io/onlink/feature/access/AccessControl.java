@@ -10,13 +10,16 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Status;
+import io.onlink.core.loop.Trigger;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.Protection;
+import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
+import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.TableNames;
 import io.onlink.observe.history.History;
@@ -31,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +49,7 @@ public final class AccessControl implements Subsystem {
     private final AccessReconciler reconciler;
     private final AtomicLong repairs = new AtomicLong();
 
+    private volatile @Nullable OtherAddressWatch otherAddresses;
     private volatile Status status = Status.STARTING;
 
     private AccessControl(Config config, List<Prefix> subnets, History history) throws KernelException {
@@ -81,6 +86,14 @@ public final class AccessControl implements Subsystem {
         return reconciler;
     }
 
+    /** Lets the rules also close the other addresses of containers. {@code onChange} must ask for a pass. */
+    public void watchContainers(Dump dump, Runnable onChange) throws KernelException {
+        OtherAddressWatch watch =
+                new OtherAddressWatch(config, reconciler.policy().subnets(), dump, onChange);
+        reconciler.followOtherAddresses(watch::present);
+        otherAddresses = watch;
+    }
+
     @Override
     public void start(Messenger messenger, Membership membership) {
         reconciler.start();
@@ -89,6 +102,10 @@ public final class AccessControl implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         status = report.status();
+        ReconcileResult result = report.result();
+        if (otherAddresses != null && result != null) {
+            otherAddresses.follow(result.dump(), report.trigger() == Trigger.TIMER);
+        }
     }
 
     private void repaired() {
@@ -111,6 +128,9 @@ public final class AccessControl implements Subsystem {
             to.problem(Code.ACCESS.error("the access rules cannot be written, so they may be missing or outdated"));
         }
         weakness(config).ifPresent(to::problem);
+        if (otherAddresses != null) {
+            otherAddresses.present().problem().ifPresent(to::problem);
+        }
         if (to.isThorough()) {
             BootScript.problem(config, System.getenv()).ifPresent(to::problem);
             List<Peer> peers = status.view().peers();
@@ -201,6 +221,9 @@ public final class AccessControl implements Subsystem {
 
     @Override
     public void close() {
+        if (otherAddresses != null) {
+            otherAddresses.close();
+        }
         reconciler.close();
     }
 }

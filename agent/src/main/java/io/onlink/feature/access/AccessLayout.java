@@ -50,6 +50,7 @@ final class AccessLayout {
     static final NftChain ARRIVING = new NftChain("arriving", NftUapi.NF_INET_PRE_ROUTING, -150);
 
     private static final String ALWAYS = "always";
+    private static final String OTHER = "to-other-address";
     private static final String DENY = "deny";
     private static final String VERDICT = "verdict-of-mode";
 
@@ -76,10 +77,18 @@ final class AccessLayout {
         this.config = policy.config();
     }
 
-    /** The whole table, with the sources that {@link Senders#byPattern} gives. */
+    /** Returns the table of a host whose containers have no {@link OtherAddresses}. */
     static NftTable of(AccessPolicy policy, Map<String, Set<Prefix>> sources) {
+        return of(policy, sources, OtherAddresses.NONE);
+    }
+
+    /** The whole table, with the sources that {@link Senders#byPattern} gives. */
+    static NftTable of(AccessPolicy policy, Map<String, Set<Prefix>> sources, OtherAddresses others) {
         AccessLayout layout = new AccessLayout(policy);
         layout.select();
+        if (!others.filtered().isEmpty()) {
+            layout.close(others);
+        }
 
         for (Family family : Family.values()) {
             layout.allow(
@@ -139,6 +148,32 @@ final class AccessLayout {
                         to(lan).named(NftUapi.NFT_META_IIFNAME, link).then(goTo(lanChain(lan.family()))));
             }
         }
+    }
+
+    /**
+     * Lets only this host and its containers open a connection to these addresses. A packet for a published port has
+     * the host's address at this point, so it is not selected.
+     */
+    private void close(OtherAddresses others) {
+        chains.add(OTHER);
+        for (Family family : Family.values()) {
+            List<NftElement> addresses = others.filtered().stream()
+                    .filter(address -> address.family() == family)
+                    .map(address -> NftElement.of(address.bytes(), ""))
+                    .toList();
+            if (!addresses.isEmpty()) {
+                NftSet.Key key = family == Family.IPV4 ? NftSet.Key.IPV4 : NftSet.Key.IPV6;
+                NftSet set = new NftSet("other" + digit(family), NftSet.Kind.PLAIN, key);
+                sets.put(set, addresses);
+                add(
+                        ARRIVING.name(),
+                        ANY.of(family).in(NftMatch.destination(family), set).then(goTo(OTHER)));
+            }
+        }
+        exempt(config).forEach(packets -> add(OTHER, packets.match.accept()));
+        add(OTHER, REPLIES.match.accept());
+        NftMatch.from(others.bridges(), NftExpression.ACCEPT).forEach(match -> add(OTHER, match));
+        add(OTHER, ANY.then(goTo(VERDICT)));
     }
 
     /** The state "established" is not enough. A client needs its rule for as long as its connection lasts. */

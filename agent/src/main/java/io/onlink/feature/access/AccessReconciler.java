@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class AccessReconciler implements Protection, AutoCloseable {
     private volatile AccessPolicy policy;
     private Supplier<List<Instance>> instances = List::of;
+    private Supplier<OtherAddresses> otherAddresses = () -> OtherAddresses.NONE;
+    private OtherAddresses others = OtherAddresses.NONE;
 
     private final Runnable onRepair;
     private final AccessTable table = new AccessTable();
@@ -47,6 +49,11 @@ final class AccessReconciler implements Protection, AutoCloseable {
         instances = running;
     }
 
+    /** Sets who knows the other addresses of this host's containers. Each pass asks it. */
+    void followOtherAddresses(Supplier<OtherAddresses> present) {
+        otherAddresses = present;
+    }
+
     /** The policy of the last pass. Any thread. */
     AccessPolicy policy() {
         return policy;
@@ -71,7 +78,9 @@ final class AccessReconciler implements Protection, AutoCloseable {
         }
         AccessPolicy before = policy;
         policy = before.with(instances.get());
-        boolean moved = !policy.forKernel().equals(before.forKernel());
+        OtherAddresses othersBefore = others;
+        others = otherAddresses.get();
+        boolean moved = !policy.forKernel().equals(before.forKernel()) || !others.equals(othersBefore);
         settled = moved ? null : settled;
         if (!inPlace && admitted == null && !installed.kept().routes().isEmpty()) {
             // The sets of the previous run belong to its routes, and their traffic goes on.
@@ -125,7 +134,7 @@ final class AccessReconciler implements Protection, AutoCloseable {
 
     private void write(Map<String, Set<Prefix>> sources) throws KernelException {
         try {
-            table.write(AccessLayout.of(policy, sources));
+            table.write(AccessLayout.of(policy, sources, others));
         } catch (KernelException e) {
             inPlace = false;
             throw e;
