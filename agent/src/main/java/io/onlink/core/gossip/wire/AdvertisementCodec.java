@@ -1,9 +1,7 @@
 package io.onlink.core.gossip.wire;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.onlink.base.config.ServiceRule;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
@@ -80,10 +78,7 @@ public final class AdvertisementCodec {
                         .setRevision(identity.revision())
                         .setGossipIp(identity.gossipIp().bits()));
         int room = MAX_BYTES - (advertisement.run().identity().isPresent() ? Identity.SIGNATURE_FIELD : 0);
-        message.addAllInstances(InstanceCodec.encode(advertisement.attachment().instances(), advertisement.subnets()));
-        while (message.getInstancesCount() > 0 && message.build().getSerializedSize() > room) {
-            message.removeInstances(message.getInstancesCount() - 1);
-        }
+        InstanceCodec.add(message, advertisement.attachment().instances(), advertisement.subnets(), room);
         byte[] bytes = message.build().toByteArray();
         if (bytes.length <= room) {
             return bytes;
@@ -113,7 +108,7 @@ public final class AdvertisementCodec {
         return encode(first).length + GROWTH + Identity.SIGNATURE_FIELD <= MAX_BYTES;
     }
 
-    /** The longest start of this list that fits into each advertisement of a run with these LANs. */
+    /** Returns those of the instances that fit into each advertisement of a run with these LANs. */
     public static List<Instance> fitting(Advertisement first, List<Prefix> lans, List<Instance> instances) {
         Attachment now = first.attachment();
         int room = MAX_BYTES
@@ -121,12 +116,7 @@ public final class AdvertisementCodec {
                 - Identity.SIGNATURE_FIELD
                 - encode(first.attached(new Attachment(lans, now.mtu(), now.httpPort(), now.cluster(), now.site())))
                         .length;
-        int count = 0;
-        for (io.onlink.proto.v1.Instance one : InstanceCodec.encode(instances, first.subnets())) {
-            room -= CodedOutputStream.computeMessageSize(io.onlink.proto.v1.Advertisement.INSTANCES_FIELD_NUMBER, one);
-            count += room >= 0 ? 1 : 0;
-        }
-        return List.copyOf(instances.subList(0, Math.min(count, ServiceRule.MAX_INSTANCES)));
+        return InstanceCodec.fitting(instances, first.subnets(), room);
     }
 
     private static io.onlink.proto.v1.Prefix.Builder prefix(Prefix prefix) {
@@ -212,7 +202,7 @@ public final class AdvertisementCodec {
                                 message.getHttpPort(),
                                 message.getCluster(),
                                 site(message),
-                                InstanceCodec.decode(message.getInstancesList(), subnets))));
+                                InstanceCodec.decode(message, subnets))));
     }
 
     private static Site site(io.onlink.proto.v1.Advertisement message) {

@@ -7,6 +7,8 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.ServiceNames;
 import io.onlink.core.mesh.Instance;
+import io.onlink.core.mesh.Instance.Role;
+import io.onlink.proto.v1.Advertisement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,14 +16,61 @@ import java.util.stream.Stream;
 
 /** Converts the instances in an advertisement. It saves bytes, because the whole advertisement has only {@value AdvertisementCodec#MAX_BYTES}. */
 final class InstanceCodec {
+    /** The position of a role in this list is its number in gossip. */
+    private static final List<Role> ROLES =
+            List.of(Role.REPLICA, Role.ALIAS, Role.SINGLE, Role.PRESUMED, Role.STANDBY, Role.DRAINED);
+
     private InstanceCodec() {}
+
+    /** Adds as many of the instances as fit into {@code room} bytes. The withheld instances are left out first. */
+    static void add(Advertisement.Builder message, List<Instance> instances, List<Prefix> subnets, int room) {
+        message.addAllInstances(encode(withheld(false, instances), subnets));
+        message.addAllWithheld(encode(withheld(true, instances), subnets));
+        while (message.getWithheldCount() > 0 && message.build().getSerializedSize() > room) {
+            message.removeWithheld(message.getWithheldCount() - 1);
+        }
+        while (message.getInstancesCount() > 0 && message.build().getSerializedSize() > room) {
+            message.removeInstances(message.getInstancesCount() - 1);
+        }
+    }
+
+    /** Returns the instances that {@link #add} would put into an empty message, up to the limit of their number. */
+    static List<Instance> fitting(List<Instance> instances, List<Prefix> subnets, int room) {
+        List<Instance> first = Stream.concat(withheld(false, instances).stream(), withheld(true, instances).stream())
+                .limit(ServiceRule.MAX_INSTANCES)
+                .toList();
+        Advertisement.Builder message = Advertisement.newBuilder();
+        add(message, first, subnets, room);
+        return first.subList(0, message.getInstancesCount() + message.getWithheldCount());
+    }
+
+    private static List<Instance> withheld(boolean wanted, List<Instance> instances) {
+        return instances.stream()
+                .filter(one -> one.role().isWithheld() == wanted)
+                .toList();
+    }
+
+    /** Returns the instances of an advertisement. The withheld instances come last. */
+    static List<Instance> decode(Advertisement message, List<Prefix> subnets) {
+        List<Instance> all = new ArrayList<>();
+        for (Instance one : decode(message.getInstancesList(), subnets)) {
+            all.add(one.role().isWithheld() ? one.as(Role.REPLICA) : one);
+        }
+        for (Instance one : decode(message.getWithheldList(), subnets)) {
+            if (one.role().isWithheld() && all.size() < ServiceRule.MAX_INSTANCES) {
+                all.add(one);
+            }
+        }
+        return all;
+    }
 
     static List<io.onlink.proto.v1.Instance> encode(List<Instance> instances, List<Prefix> subnets) {
         List<io.onlink.proto.v1.Instance> messages = new ArrayList<>();
         String before = "";
         for (Instance instance : instances) {
             var message = io.onlink.proto.v1.Instance.newBuilder()
-                    .setService(ByteString.copyFromUtf8(instance.service().equals(before) ? "" : instance.service()));
+                    .setService(ByteString.copyFromUtf8(instance.service().equals(before) ? "" : instance.service()))
+                    .setRole(ROLES.indexOf(instance.role()));
             for (Ip address : instance.addresses()) {
                 byte[] bytes = address.bytes();
                 int differs = Arrays.mismatch(bytes, base(address.family(), subnets));
@@ -47,7 +96,8 @@ final class InstanceCodec {
                             address(message.getIpv6(), base(Family.IPV6, subnets)))
                     .toList();
             if (ServiceNames.isName(service) && !addresses.isEmpty() && instances.size() < ServiceRule.MAX_INSTANCES) {
-                instances.add(new Instance(service, addresses));
+                boolean known = message.getRole() >= 0 && message.getRole() < ROLES.size();
+                instances.add(new Instance(service, addresses, known ? ROLES.get(message.getRole()) : Role.REPLICA));
             }
         }
         return instances;

@@ -34,6 +34,20 @@ class InstanceCodecTest {
         assertThat(AdvertisementCodec.decode(bytes)).isEqualTo(offering);
     }
 
+    /** Agents up to 0.6.0 answer with every instance of field 27, and skip field 28. */
+    @Test
+    void withheldInstancesHaveAFieldOfTheirOwn() {
+        Advertisement offering = HOST.attached(Attachment.NONE.offering(List.of(
+                new Instance("db", List.of(Ip.parse("10.42.2.2")), Instance.Role.SINGLE),
+                new Instance("db", List.of(Ip.parse("10.42.2.3")), Instance.Role.STANDBY))));
+        byte[] bytes = with("da0109 0a026462 120102 2002 e20109 0a026462 120103 2004");
+
+        assertThat(AdvertisementCodec.encode(offering)).isEqualTo(bytes);
+        assertThat(AdvertisementCodec.decode(bytes)).isEqualTo(offering);
+        assertThat(AdvertisementCodec.decode(with("e20109 0a026462 120103 2063")))
+                .isEqualTo(HOST);
+    }
+
     /** A line break, a dot and invalid UTF-8 as the name; no name; no address; an address of five bytes. */
     @ParameterizedTest
     @ValueSource(
