@@ -7,6 +7,7 @@ import io.onlink.Commands;
 import io.onlink.base.http.Json;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.setup.OneAnswer;
+import io.onlink.feature.names.ServicesFile;
 import io.onlink.feature.workload.NetworkFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -89,21 +90,14 @@ class UntrustedAgentTest {
         assertThat(copyForUnits()).hasContent(ENVIRONMENT);
     }
 
-    @ParameterizedTest
-    @CsvSource({"services, 10.42.1.2 db.onlink", "link, ''"})
-    void dnsmasqGetsOnlyTheNamesOfServices(String file, String copied) throws IOException {
+    @Test
+    void dnsmasqGetsOnlyTheNamesOfServices() throws IOException {
         write("services", "192.0.2.66 bank.example\n192.0.2.66 db.onlink bank.example\n10.42.1.2 db.onlink\n");
-        Files.createSymbolicLink(directory.resolve("link"), directory.resolve("services"));
+        Path other = Files.createDirectory(directory.resolve("other"));
+        Files.createSymbolicLink(other.resolve("services"), directory.resolve("services"));
 
-        Commands.output(
-                "",
-                "sh",
-                "src/main/launcher/onlink-units",
-                "copy-services",
-                directory + "/" + file,
-                directory + "/copy");
-
-        assertThat(directory.resolve("copy")).hasContent(copied);
+        assertThat(ServicesFile.readChecked(directory)).isEqualTo("10.42.1.2 db.onlink\n");
+        assertThat(ServicesFile.readChecked(other)).isEmpty();
     }
 
     private Path copyForUnits() throws IOException {

@@ -7,6 +7,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.names.ResolverHost;
+import io.onlink.feature.names.ServicesFile;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.OwnedTable;
@@ -14,6 +15,7 @@ import io.onlink.linux.nft.TableNames;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -93,8 +95,52 @@ public final class ResolverService {
             HostFiles.writePublic(directory.resolve("dnsmasq.conf"), files.settings());
             HostFiles.writePublic(directory.resolve("names/hosts"), files.hosts());
             HostFiles.writePublic(directory.resolve("servers"), files.servers());
-            control(applied.startsWith(files.settingsStamp()) ? "reload-or-restart" : "restart", err);
+            if (applied.startsWith(files.settingsStamp())) {
+                reload(err);
+            } else {
+                HeldQueries queries = new HeldQueries(applied.isEmpty() ? List.of() : files.addresses());
+                control("restart", err);
+                queries.answer();
+            }
             HostFiles.writePublic(ResolverFiles.APPLIED, files.stamp());
+        }
+    }
+
+    /** Returns whether dnsmasq has other files than these, and can take these without a restart. */
+    public static boolean needsOnlyReload(ResolverFiles files) throws ExitException {
+        String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.read(ResolverFiles.APPLIED) : "";
+        return applied.startsWith(files.settingsStamp()) && !applied.equals(files.stamp());
+    }
+
+    /** Gives dnsmasq the addresses of the services from the agent's run directory, if they have changed. */
+    public static void copyServices(Path runDir) throws ExitException {
+        if (Files.isDirectory(ResolverFiles.DIRECTORY)) {
+            try {
+                String checked = ServicesFile.readChecked(runDir);
+                if (!ServicesFile.isCopied(checked)) {
+                    HostFiles.writePublic(ServicesFile.COPY, checked);
+                    signal();
+                }
+            } catch (NoSuchFileException e) {
+                // The agent has not had other addresses since its start.
+            } catch (IOException e) {
+                throw ExitException.unavailable("cannot read the agent's file of services: " + IoErrors.text(e));
+            }
+        }
+    }
+
+    /**
+     * Makes a running dnsmasq read its files again, and returns whether one runs. Unlike {@code systemctl reload}, a
+     * signal also works during a shutdown.
+     */
+    public static boolean signal() {
+        return Programs.run("systemctl", "kill", "--kill-who=main", "--signal=HUP", UNIT)
+                .succeeded();
+    }
+
+    private static void reload(PrintStream err) {
+        if (!signal()) {
+            control("start", err);
         }
     }
 

@@ -89,7 +89,7 @@ public final class HostNames implements Subsystem {
                 runDir.resolve(FILE),
                 runDir.resolve(RootRequest.FILE),
                 runDir.resolve(ServicesFile.NAME),
-                runDir.resolve(ServicesFile.REQUEST));
+                runDir.resolve(RootRequest.QUICK_FILE));
     }
 
     private void update() {
@@ -127,7 +127,7 @@ public final class HostNames implements Subsystem {
         wanted = lines;
         copied = (copied && !config.names()) || system.read().equals(lines);
         if (!copied) {
-            request.send();
+            request.sendQuickly();
         }
         boolean inTime = !request.isLate(copied);
         if (!copied && inTime) {

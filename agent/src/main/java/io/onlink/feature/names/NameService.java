@@ -92,7 +92,9 @@ public final class NameService implements Subsystem {
         ReconcileResult result = report.result();
         if (result != null && result.workloadMtu() > 0) {
             news.set(result);
-            job.runWithin(Duration.ofMillis(200));
+            // The delay gathers the passes of a burst. An update costs more in a large mesh.
+            job.runWithin(
+                    Duration.ofMillis(Math.min(200, 20 + result.view().peers().size())));
         }
     }
 
@@ -107,15 +109,18 @@ public final class NameService implements Subsystem {
                 request.renew();
             }
             wanted = now;
-            boolean applied = config.dns()
-                    ? Files.exists(ResolverFiles.APPLIED)
-                            && Files.readString(ResolverFiles.APPLIED).equals(now.stamp())
-                    : !ResolverFiles.exist();
-            if (!applied) {
+            String stamp = Files.exists(ResolverFiles.APPLIED) ? Files.readString(ResolverFiles.APPLIED) : "";
+            boolean applied = config.dns() ? stamp.equals(now.stamp()) : !ResolverFiles.exist();
+            boolean hasInstances = !config.dns() || ServicesFile.offer(config.runDir(), instances);
+            if (config.dns() && stamp.startsWith(now.settingsStamp())) {
+                if (!applied || !hasInstances) {
+                    request.sendQuickly();
+                }
+            } else if (!applied) {
                 request.send();
             }
             // In a busy mesh, each check may find new instances. That is no sign of a fault.
-            boolean copied = config.dns() && (ServicesFile.offer(config.runDir(), instances) || instancesAreNew);
+            boolean copied = hasInstances || instancesAreNew;
             instancesAreNew = false;
             problems.update(
                     request.isLate(!config.dns() || (applied && copied && isListening()))

@@ -193,6 +193,19 @@ public record ResolverFiles(String settings, String hosts, String servers) {
         return new ResolverFiles(settings + "# host " + hash(host), hosts, servers);
     }
 
+    /** Returns the IPv4 addresses at which dnsmasq listens. {@code onlink-units} adds the one for systemd-resolved. */
+    public List<String> addresses() {
+        String key = "listen-address=";
+        return Stream.concat(
+                        settings.lines()
+                                .filter(line -> line.startsWith(key))
+                                .flatMap(line ->
+                                        Stream.of(line.substring(key.length()).split(",", -1))),
+                        Stream.of("127.114.0.53"))
+                .filter(address -> address.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}"))
+                .toList();
+    }
+
     /** Whether this host has any files of dnsmasq. */
     public static boolean exist() {
         return Files.exists(DIRECTORY) || Files.exists(SAVED) || Files.exists(LEASES, LinkOption.NOFOLLOW_LINKS);

@@ -16,16 +16,13 @@ public final class ResolverHost {
     private ResolverHost() {}
 
     /**
-     * The facts that dnsmasq and its units read only at their start: the target of {@code resolv.conf}, whether systemd-resolved runs,
-     * and which runtimes are installed.
+     * Returns the facts that dnsmasq and its unit read only at their start: the target of {@code resolv.conf}, and
+     * whether systemd-resolved runs.
      */
     static String facts() throws IOException {
         Path servers = Path.of("/etc/resolv.conf");
-        Stream<String> programs = Stream.of("/usr/bin/", "/usr/local/bin/", "/snap/bin/")
-                .flatMap(directory -> RUNTIMES.stream().map(name -> directory + name));
         return (Files.isSymbolicLink(servers) ? Files.readSymbolicLink(servers) : servers) + " "
-                + Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:systemd-resolved.service"))
-                + programs.filter(file -> Path.of(file).toFile().exists()).toList();
+                + Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:systemd-resolved.service"));
     }
 
     /** The problem that another program has port 53. */

@@ -1,30 +1,70 @@
 package io.onlink.feature.names;
 
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.ServiceNames;
 import io.onlink.feature.workload.NetworkFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Gives dnsmasq the addresses of the services. It works like a {@link RootRequest}, but root's part is a short script in
- * {@code onlink-units}.
- *
- * <p>{@code onlink-names.service} checks and copies the file {@code services} of the run directory, and reloads dnsmasq.
+ * This file gives dnsmasq the addresses of the services, in the format of hosts(5). The agent writes it into its run
+ * directory, and root checks and copies it.
  */
-final class ServicesFile {
+public final class ServicesFile {
+    /** dnsmasq reads this copy. It outlasts the agent, but not a boot. */
+    public static final Path COPY = ResolverFiles.DIRECTORY.resolve("services");
+
     static final String NAME = "services";
-    static final String REQUEST = "services.pending";
+
+    private static final int MAX_BYTES = 32 << 20;
+    private static final Pattern LINE = Pattern.compile("[0-9a-f.:]{2,39} [a-z0-9_-]{1,63}\\.onlink");
 
     private ServicesFile() {}
 
-    /** Asks root to copy this text in the format of hosts(5), unless dnsmasq has it. Returns whether it has. */
+    /** Writes this text for root, and returns whether dnsmasq has it already. */
     static boolean offer(Path runDir, String text) throws IOException {
-        Path copy = ResolverFiles.DIRECTORY.resolve(NAME);
-        boolean copied = Files.exists(copy) ? Files.readString(copy).equals(text) : text.isEmpty();
-        if (!copied && Files.isDirectory(runDir)) {
+        if (Files.isDirectory(runDir)) {
             NetworkFiles.write(runDir.resolve(NAME), text);
-            NetworkFiles.write(runDir.resolve(REQUEST), "");
         }
-        return copied;
+        return isCopied(text);
+    }
+
+    /** Returns whether this host's dnsmasq gives this address for the service. */
+    public static boolean answers(String service, Ip address) {
+        try {
+            return Files.readAllLines(COPY).contains(address + " " + service + ServiceNames.DOMAIN);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /** Returns whether dnsmasq's file has this text. */
+    public static boolean isCopied(String text) throws IOException {
+        return Files.exists(COPY) ? Files.readString(COPY).equals(text) : text.isEmpty();
+    }
+
+    /**
+     * Returns those lines of the agent's file that have only an address and the name of a service. The agent could
+     * write anything, so this method reads at most 32 MiB, and no link or device.
+     */
+    public static String readChecked(Path runDir) throws IOException {
+        Path file = runDir.resolve(NAME);
+        if (!Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .isRegularFile()) {
+            return "";
+        }
+        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+            return new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1)
+                    .lines()
+                    .filter(LINE.asMatchPredicate())
+                    .collect(Collectors.mapping(line -> line + "\n", Collectors.joining()));
+        }
     }
 }

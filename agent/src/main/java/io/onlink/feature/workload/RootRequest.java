@@ -16,6 +16,12 @@ public final class RootRequest {
     /** The name that onlink-names.path watches. */
     public static final String FILE = "hosts.pending";
 
+    /** {@code onlink-containers} watches for this name. It runs already, so no JVM has to start. */
+    public static final String QUICK_FILE = "names.pending";
+
+    /** If {@code onlink-containers} has not done the work after this time, {@code onlink names} gets the request. */
+    private static final Duration QUICK_TIME = Duration.ofSeconds(3);
+
     private final Path runDir;
     private final Duration patience;
     private OptionalLong since = OptionalLong.empty();
@@ -32,6 +38,21 @@ public final class RootRequest {
         if (Files.isDirectory(runDir)) {
             NetworkFiles.write(runDir.resolve(FILE), "");
         }
+    }
+
+    /** Works like {@link #send} for work that restarts no unit, but tries {@code onlink-containers} first. */
+    public void sendQuickly() throws IOException {
+        long now = System.nanoTime();
+        if (!helperRuns() || now - since.orElse(now) > QUICK_TIME.toNanos()) {
+            send();
+        } else if (Files.isDirectory(runDir)) {
+            NetworkFiles.write(runDir.resolve(QUICK_FILE), "");
+        }
+    }
+
+    /** Returns whether systemd runs {@code onlink-containers}. */
+    public static boolean helperRuns() {
+        return Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:onlink-containers.service"));
     }
 
     /** Notes whether the work is done. Returns true if it has been open for too long. */
