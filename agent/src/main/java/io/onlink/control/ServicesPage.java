@@ -4,31 +4,63 @@ import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Json;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.ServiceNames;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.feature.services.Listing;
+import io.onlink.feature.services.LocalServices;
 import io.onlink.feature.services.Services;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The output of {@code onlink services}, described in docs/services.md. */
+/** This class has the pages of {@code onlink services} and {@code onlink drain}; see docs/services.md. */
 final class ServicesPage {
     private ServicesPage() {}
 
     /** {@code services} is empty while this host has no subnet. */
     static List<Endpoint> endpoints(Supplier<Optional<Services>> services) {
-        Function<Function<List<Listing>, Response>, Supplier<Response>> page = render -> () -> services.get()
-                .map(Services::listings)
+        Function<Function<Services, Response>, Response> page = render -> services.get()
                 .map(render)
                 .orElse(Response.text(503, "this host has no subnet yet; see 'onlink status'"));
+        BiFunction<String, BiConsumer<LocalServices, String>, Endpoint> order = (path, action) -> new Endpoint(
+                "POST",
+                path,
+                false,
+                name -> CompletableFuture.completedStage(page.apply(all -> {
+                    if (path.endsWith("/") && !name.isEmpty() && !ServiceNames.isName(name)) {
+                        return Response.text(400, "that is not the name of a service");
+                    }
+                    action.accept(all.local(), name.isEmpty() ? LocalServices.ALL : name);
+                    return Response.text(200, "done");
+                })));
         return List.of(
-                new Endpoint("GET", "/v1/services", false, page.apply(ServicesPage::text)),
-                new Endpoint("GET", "/v1/services.json", false, page.apply(ServicesPage::json)));
+                new Endpoint("GET", "/v1/services", false, () -> page.apply(all -> text(all.listings()))),
+                new Endpoint("GET", "/v1/services.json", false, () -> page.apply(all -> json(all.listings()))),
+                new Endpoint("GET", "/v1/drain.json", false, () -> page.apply(ServicesPage::forDrain)),
+                order.apply("/v1/drain/", LocalServices::drain),
+                order.apply("/v1/undrain/", LocalServices::undrain),
+                order.apply("/v1/withdraw", (local, any) -> local.drainUntilRestart()),
+                order.apply("/v1/instances", (local, any) -> local.readAgain()));
+    }
+
+    private static Response forDrain(Services services) {
+        return Response.json(Json.text(Json.object(
+                "host",
+                services.host(),
+                "drained",
+                services.local().drained(),
+                "servers",
+                services.nameServers().entrySet().stream()
+                        .map(one -> Json.object("host", one.getKey(), "address", one.getValue()))
+                        .toList())));
     }
 
     private static Response text(List<Listing> all) {

@@ -28,7 +28,9 @@ import io.onlink.core.loop.EventQueue;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.state.ListFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.state.StateDirectory;
@@ -52,6 +54,7 @@ import io.onlink.feature.report.TokenReport;
 import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Host;
 import io.onlink.feature.rotation.protocol.Self;
+import io.onlink.feature.services.LocalServices;
 import io.onlink.feature.services.Services;
 import io.onlink.host.preflight.AccessGap;
 import io.onlink.host.preflight.NodeIpWatch;
@@ -132,9 +135,9 @@ public final class Daemon {
 
     /**
      * This record has the objects that exist once this host has joined the mesh: the loop that reconciles the routes
-     * ({@code agent}), the gossip protocol ({@code membership}) and the cache of peers.
+     * ({@code agent}), the gossip protocol ({@code membership}), the cache of peers, and this host's services.
      */
-    record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
+    record Joined(Agent agent, Membership membership, PeerCacheFile peerCache, LocalServices services) {}
 
     public Daemon(Config config, Version version, Platform platform, boolean renumber) {
         this.given = config;
@@ -247,7 +250,9 @@ public final class Daemon {
         });
         TrafficMetrics traffic = new TrafficMetrics(given.tunnel(), ProcFiles::counters);
         metrics.add(traffic);
-        Services services = subsystems.add(new Services(given, subnets, events::pathsChanged));
+        ListFile<String> drained = ListFile.drained(startup.memory().directory());
+        Services services = subsystems.add(
+                new Services(given, subnets, new Stored<>(drained.last(), drained::keepNow), events::pathsChanged));
         Platform.Routing routing = platform.addSubsystems(startup, shared);
         Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), routing);
         startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
@@ -259,7 +264,7 @@ public final class Daemon {
                     "grant: it names a node key, but with so many subnets this host's claim has no room for a"
                             + " signature; sign one with fewer prefixes, or without --node-key");
         }
-        services.local().start(node.self(), shared.restart());
+        services.local().start(node.self(), this::isRotationIdle, shared.restart());
         node.offer(services.local().offered());
         return new Prepared(
                 node,
@@ -268,6 +273,10 @@ public final class Daemon {
                 traffic,
                 node.gossipSettings().remembered().isEmpty()
                         && dump.table().routes().isEmpty());
+    }
+
+    private boolean isRotationIdle() {
+        return subsystems.find(Rotations.class).map(Rotations::isIdle).orElse(true);
     }
 
     /**
@@ -299,7 +308,7 @@ public final class Daemon {
                 .register(startup.register())
                 .reportTo(observers(startup, host, sockets, monitor, router.convergence()));
         startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
-        Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
+        Joined mesh = new Joined(host.node.agent(context), driver, peerCache, host.services.local());
         addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
 
         start(startup, subsystems, sockets, driver);

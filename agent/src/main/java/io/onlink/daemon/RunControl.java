@@ -15,6 +15,7 @@ import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.status.NodeStatus;
+import io.onlink.feature.services.LocalServices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -158,7 +159,7 @@ public final class RunControl implements ControlApi.Agent {
         if (given.onStop() == Config.OnStop.LEAVE && !reason.startsAgain()) {
             mesh.membership().leave();
         } else if (given.runDir().resolve(SHUTDOWN).toFile().delete()) {
-            handOver(mesh.agent());
+            handOver(mesh.agent(), mesh.services());
         }
         LOG.info(
                 reason.startsAgain()
@@ -169,10 +170,15 @@ public final class RunControl implements ControlApi.Agent {
     }
 
     /** The kernel answers until the power is off, so peers would keep this host as the gateway after its services have ended. */
-    private static void handOver(Agent agent) throws InterruptedException {
+    private static void handOver(Agent agent, LocalServices services) throws InterruptedException {
+        // Without the setting dns, no unit has drained this host.
+        boolean hadInstances = services.drainUntilRestart();
+        agent.advertiseInstances();
         List<Prefix> lans = agent.handOverLans();
         if (!lans.isEmpty()) {
             LOG.info("this host shuts down, and leaves {} to the other gateways", Prefix.joined(lans));
+        }
+        if (hadInstances || !lans.isEmpty()) {
             Thread.sleep(LAST_ROUNDS.toMillis());
         }
     }

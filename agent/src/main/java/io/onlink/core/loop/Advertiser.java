@@ -3,6 +3,7 @@ package io.onlink.core.loop;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations.Held;
@@ -96,6 +97,11 @@ final class Advertiser {
                 .toList();
         attach(now.without(moved));
         return moved;
+    }
+
+    /** Advertises these instances in place of the present ones. */
+    void offer(List<Instance> instances) {
+        attach(claim.now().attachment().offering(instances));
     }
 
     private void attach(Attachment attachment) {

@@ -123,6 +123,11 @@ public final class Agent {
         return passes.handOverLans();
     }
 
+    /** Advertises this host's present instances of services. Call this method after {@link #run} has returned. */
+    public void advertiseInstances() {
+        passes.advertiseInstances();
+    }
+
     /**
      * Records how long the agent's loop took to react to a queued event, or to a timer that expired at {@code due}. The
      * waiting time of kernel notifications does not count, because the loop may delay them on purpose.

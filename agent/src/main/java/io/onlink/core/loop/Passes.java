@@ -241,6 +241,10 @@ final class Passes {
                 && selection.hasDecided(members.claims(now));
     }
 
+    void advertiseInstances() {
+        advertiser.offer(context.instances.get());
+    }
+
     List<Prefix> handOverLans() {
         return advertiser.handOverLans(view());
     }

@@ -121,6 +121,11 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.TOKENS, parser);
     }
 
+    /** Reads the file {@code drained}: the services that {@code onlink drain} has taken out on this host. */
+    public static ListFile<String> drained(StateDirectory state) {
+        return new ListFile<>(state, StateFile.DRAINED, line -> line);
+    }
+
     /** Returns this file's list and a way to store it, for code that does no file I/O itself. */
     public Stored<T> stored() {
         return new Stored<>(last, this::keep);

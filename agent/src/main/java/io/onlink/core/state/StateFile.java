@@ -75,6 +75,9 @@ public enum StateFile {
     TOKENS(
             "a line for each join token of this host: ID, group or `-`, and the time of its expiry or `never`",
             "the agent does not know the join tokens of this host"),
+    DRAINED(
+            "a line for each service that `onlink drain` has taken out on this host, or the line `*` for all",
+            "after a restart, drained instances are in the answers again"),
     HISTORY(
             "a line for each of the last 256 changes: number, time, kind, peer, text, and the keys and values of the details, each URL-encoded",
             "after a restart, 'onlink history' lacks the latest changes");

@@ -41,6 +41,9 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     /** The wall clock is used only for the times that commands such as {@code onlink key list} display. */
     private static final InstantSource CLOCK = InstantSource.system();
 
+    /** A rotation or removal sends or receives an order more often than this. */
+    private static final Duration IDLE = Duration.ofMinutes(1);
+
     private final Worker thread = new Worker("onlink-orders");
 
     private final Self self;
@@ -50,6 +53,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     private final History history;
     private volatile @Nullable Messenger gossip;
     private volatile boolean complete;
+    private volatile long busyUntil = System.nanoTime();
 
     // Only this subsystem's worker thread uses the next two fields. It fills them on first use, so that they do not
     // delay the agent's startup.
@@ -128,6 +132,11 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         return complete;
     }
 
+    /** Returns whether this host has taken no part in a rotation or removal for a minute. Any thread may call it. */
+    public boolean isIdle() {
+        return now() - busyUntil >= 0;
+    }
+
     /**
      * Returns whether the mesh has an authority, a key that must sign each key rotation and host removal. Any thread
      * may call it.
@@ -141,6 +150,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
      * thread. Returns the object to which the command writes its output while it runs. Any thread may call this method.
      */
     public Transcript run(BiConsumer<Coordinator, Transcript> command) {
+        busyUntil = now() + IDLE.toNanos();
         Transcript out = new Transcript();
         thread.execute(() -> {
             command.accept(coordinator(), out);
@@ -171,6 +181,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
 
     @Override
     public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
+        busyUntil = now() + IDLE.toNanos();
         Messenger messenger = gossip;
         if (messenger != null) {
             messenger.send(boot, type, payload, attempt);

@@ -15,8 +15,14 @@ public record Listing(Instance instance, NodeName host, State state) {
         REFUSED,
         /** A host has the name of the service. */
         NAME_OF_HOST,
+        /** Its service is single, and another instance serves it, or its host has not heard the peers yet. */
+        STANDBY,
+        /** {@code onlink drain} or a shutdown has taken it out. */
+        DRAINED,
         /** Only the instance's own host knows this state, and those below. */
         UNHEALTHY,
+        /** It has got its stop signal. */
+        STOPPING,
         /** See {@link Damping}. */
         WAITING,
         /** The advertisement has no room for it. */
@@ -26,6 +32,16 @@ public record Listing(Instance instance, NodeName host, State state) {
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
+    }
+
+    /** Returns the listing of an advertised instance, before this host has compared it with the others. */
+    static Listing of(Instance instance, NodeName host) {
+        State state = switch (instance.role()) {
+            case STANDBY -> State.STANDBY;
+            case DRAINED -> State.DRAINED;
+            default -> State.OK;
+        };
+        return new Listing(instance, host, state);
     }
 
     public String service() {

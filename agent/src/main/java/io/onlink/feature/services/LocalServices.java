@@ -6,24 +6,41 @@ import io.onlink.base.thread.Job;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Instance;
+import io.onlink.core.mesh.Instance.Role;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Stored;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.feature.names.ServicesFile;
 import io.onlink.feature.services.Listing.State;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the instances on this host, and decides which of them the host advertises. Any thread.
+ * This class follows the instances on this host, and decides which of them the host advertises, and in which role. Any
+ * thread may call it.
  *
- * <p>It polls the files of {@code onlink-containers}. Instances get only the room that the rest of the advertisement leaves.
+ * <p>It reads the files of {@code onlink-containers} when that process reports a change, and on a timer. Instances get
+ * only the room that the rest of the advertisement leaves.
  */
 public final class LocalServices implements AutoCloseable {
-    private static final Duration POLL = Duration.ofMillis(500);
+    /** This word stands for all services in the list of drained ones. */
+    public static final String ALL = "*";
+
+    private static final Duration POLL = Duration.ofSeconds(2);
+
+    /** While a change waits for its time, the class looks again this often. */
+    private static final Duration SOON = Duration.ofMillis(250);
 
     /** The least time between two changes of the advertisement. A peer that confirms a claim needs it unchanged for a second. */
     private static final long APART = TimeUnit.SECONDS.toNanos(2);
@@ -34,69 +51,179 @@ public final class LocalServices implements AutoCloseable {
      */
     private static final int CHANGES_OF_A_RUN = 500;
 
+    /**
+     * A new run would forget the absent peers and end a rotation, so it waits for both, up to this number of changes.
+     * The further changes take longer than the ten minutes for which a peer is absent.
+     */
+    private static final int MOST_CHANGES = 850;
+
     private final Job job = new Job("onlink-services", this::poll);
     private final Config config;
     private final List<Prefix> subnets;
+    private final Stored<String> drainedFile;
     private final Runnable onChange;
     private final Damping damping = new Damping();
+    private final SingleServices singles;
+    private final Set<String> drained;
 
     private UnaryOperator<List<Instance>> fitting = UnaryOperator.identity();
+    private ServiceDirectory mesh;
     private Optional<String> lines = Optional.empty();
     private List<Sighting> sightings = List.of();
-    private List<Instance> steady = List.of();
+    private List<Instance> wanted = List.of();
     private List<Instance> offered = List.of();
     private OptionalLong changedAt = OptionalLong.empty();
     private boolean waiting;
+    private boolean drainedUntilRestart;
     private int changeCount;
+    private BooleanSupplier mayRestart = () -> true;
     private Runnable newRun = () -> {};
 
-    /** {@code onChange} is called after {@link #running} or {@link #offered} has changed. */
-    public LocalServices(Config config, List<Prefix> subnets, Runnable onChange) {
+    /**
+     * Reads nothing yet.
+     *
+     * @param drainedFile has the drained services of the last run, and stores each change of them
+     * @param onChange is called after {@link #running} or {@link #offered} has changed
+     */
+    LocalServices(Config config, List<Prefix> subnets, Stored<String> drainedFile, Runnable onChange) {
         this.config = config;
         this.subnets = subnets;
+        this.drainedFile = drainedFile;
+        this.drained = new TreeSet<>(drainedFile.last());
         this.onChange = onChange;
+        this.singles = new SingleServices(new NodeName(config.nodeName()));
+        this.mesh = new ServiceDirectory(config, PeerView.EMPTY, List.of(), List.of(), Map.of(), false);
     }
 
-    /** Reads the instances, and then keeps following them. {@code first} is this run's first advertisement, and {@code restart} begins the next run. */
-    public synchronized void start(Advertisement first, Runnable restart) {
+    /**
+     * Reads the instances, and then keeps following them.
+     *
+     * @param first this run's first advertisement
+     * @param rotationIsIdle tells whether a restart would interrupt no change of the mesh key
+     * @param restart begins the next run
+     */
+    public synchronized void start(Advertisement first, BooleanSupplier rotationIsIdle, Runnable restart) {
+        mayRestart = rotationIsIdle;
         newRun = restart;
         fitting = instances -> AdvertisementCodec.fitting(first, config.lans(), instances);
+        sightings = Sighting.of(config, subnets, Sighting.read(config));
+        singles.resume(
+                seen(Sighting.Kind.SINGLE),
+                one -> ServicesFile.answers(one.service(), one.addresses().get(0)));
         poll();
     }
 
-    private void poll() {
+    /** Reads the files of {@code onlink-containers} again at once. */
+    public void readAgain() {
+        job.runWithin(Duration.ZERO);
+    }
+
+    private synchronized void poll() {
         update(Sighting.read(config), System.nanoTime());
-        if (config.dns()) {
-            job.runWithin(POLL);
+        if (waiting || config.dns()) {
+            job.runWithin(waiting ? SOON : POLL);
+        }
+    }
+
+    /** Takes the offers of the other hosts after a pass. */
+    synchronized void follow(ServiceDirectory present, long now) {
+        mesh = present;
+        singles.follow(present, now);
+        if (!seen(Sighting.Kind.SINGLE).isEmpty() && !waiting) {
+            waiting = true;
+            job.runWithin(SOON);
         }
     }
 
     synchronized void update(String present, long now) {
-        if (!waiting && lines.equals(Optional.of(present))) {
-            return;
-        }
-        lines = Optional.of(present);
-        List<Instance> ran = running();
-        sightings = Sighting.of(config, subnets, present);
-        List<Sighting> healthy =
-                sightings.stream().filter(one -> one.kind() == Sighting.Kind.UP).toList();
-        List<Instance> next = damping.steady(healthy, now);
-        boolean changes = !Set.copyOf(next).equals(Set.copyOf(steady));
-        boolean due = changes && (changedAt.isEmpty() || now - changedAt.getAsLong() >= APART);
-        if (due) {
-            steady = next;
-            offered = fitting.apply(next);
-            changedAt = OptionalLong.of(now);
-            if (++changeCount == CHANGES_OF_A_RUN) {
-                LoggerFactory.getLogger(LocalServices.class)
-                        .info("the services have changed {} times, so gossip needs a new run", changeCount);
-                newRun.run();
+        if (waiting || !lines.equals(Optional.of(present))) {
+            lines = Optional.of(present);
+            List<Instance> ran = running();
+            sightings = Sighting.of(config, subnets, present);
+            if (advertise(now) || !ran.equals(running())) {
+                onChange.run();
             }
         }
-        waiting = changes != due || next.size() < healthy.size();
-        if (due || !ran.equals(running())) {
+        boolean convenient = changeCount >= CHANGES_OF_A_RUN && mesh.absent().isEmpty() && mayRestart.getAsBoolean();
+        // A new run would end the drain of a shutdown.
+        if (!drainedUntilRestart && (convenient || changeCount >= MOST_CHANGES)) {
+            LoggerFactory.getLogger(LocalServices.class)
+                    .info("the services have changed {} times, so gossip needs a new run", changeCount);
+            changeCount = 0;
+            newRun.run();
+        }
+    }
+
+    /** Computes the instances to advertise. Returns whether {@link #offered} has changed. */
+    private boolean advertise(long now) {
+        List<Sighting> healthy =
+                sightings.stream().filter(one -> one.kind() == Sighting.Kind.UP).toList();
+        List<Instance> steady = damping.steady(healthy, now);
+        List<Instance> next = withRoles(steady, now);
+        boolean changes = !Set.copyOf(next).equals(Set.copyOf(wanted));
+        boolean due = changes && (drainedUntilRestart || changedAt.isEmpty() || now - changedAt.getAsLong() >= APART);
+        if (due) {
+            wanted = next;
+            offered = fitting.apply(next);
+            changedAt = OptionalLong.of(now);
+            changeCount++;
+        }
+        waiting = changes != due || steady.size() < healthy.size() || singles.isWaiting();
+        return due;
+    }
+
+    private List<Instance> withRoles(List<Instance> steady, long now) {
+        List<Instance> single = seen(Sighting.Kind.SINGLE);
+        List<Instance> aliases = seen(Sighting.Kind.ALIAS);
+        Predicate<Instance> isDrained =
+                one -> drainedUntilRestart || drained.contains(ALL) || drained.contains(one.service());
+        List<Instance> all = new ArrayList<>(singles.assign(
+                steady.stream().filter(isDrained.negate().and(single::contains)).toList(), mesh, now));
+        for (Instance one : steady) {
+            if (isDrained.test(one)) {
+                all.add(one.as(Role.DRAINED));
+            } else if (!single.contains(one)) {
+                all.add(aliases.contains(one) ? one.as(Role.ALIAS) : one);
+            }
+        }
+        return all;
+    }
+
+    /** Takes this host's instances of a service, or of {@link #ALL}, out of the answers until {@link #undrain}. */
+    public synchronized void drain(String service) {
+        drained.add(service);
+        drainedHaveChanged();
+    }
+
+    /** Ends the drain of a service, or all drains for {@link #ALL}. */
+    public synchronized void undrain(String service) {
+        if (service.equals(ALL)) {
+            drained.clear();
+            drainedUntilRestart = false;
+        }
+        drained.remove(service);
+        drainedHaveChanged();
+    }
+
+    private void drainedHaveChanged() {
+        drainedFile.keep().accept(List.copyOf(drained));
+        waiting = true;
+        readAgain();
+    }
+
+    /** Takes all instances out of the answers at once, for the rest of this run. Returns whether any was offered. */
+    public synchronized boolean drainUntilRestart() {
+        drainedUntilRestart = true;
+        boolean changed = advertise(System.nanoTime());
+        if (changed) {
             onChange.run();
         }
+        return changed;
+    }
+
+    /** Returns the drained services in the order of their names. The list has {@link #ALL} if all are drained. */
+    public synchronized List<String> drained() {
+        return drainedUntilRestart ? List.of(ALL) : List.copyOf(drained);
     }
 
     /** What the access rules cover. An instance may need its peers to become healthy, so health does not count here. */
@@ -117,20 +244,29 @@ public final class LocalServices implements AutoCloseable {
                 .toList();
     }
 
-    /** The running instances, each with the reason if it is not advertised. */
-    synchronized List<Listing> listings() {
-        return running().stream()
-                .map(one -> new Listing(one, new NodeName(config.nodeName()), state(one)))
-                .toList();
+    /** Returns the names of the containers that have the label of a service, but are not in the network onlink. */
+    synchronized List<String> outside() {
+        return Sighting.outside(lines.orElse(""));
     }
 
-    private State state(Instance instance) {
-        if (seen(Sighting.Kind.UNHEALTHY).contains(instance)) {
-            return State.UNHEALTHY;
-        } else if (offered.contains(instance)) {
-            return State.OK;
+    /** The running instances, each with the reason if it is not advertised. */
+    synchronized List<Listing> listings() {
+        return running().stream().map(this::listing).toList();
+    }
+
+    private Listing listing(Instance instance) {
+        NodeName host = new NodeName(config.nodeName());
+        Predicate<Instance> isIt = one -> one.as(Role.REPLICA).equals(instance);
+        if (seen(Sighting.Kind.STOPPING).contains(instance)) {
+            return new Listing(instance, host, State.STOPPING);
+        } else if (seen(Sighting.Kind.UNHEALTHY).contains(instance)) {
+            return new Listing(instance, host, State.UNHEALTHY);
         }
-        return steady.contains(instance) ? State.TOO_MANY : State.WAITING;
+        Optional<Instance> advertised = offered.stream().filter(isIt).findFirst();
+        if (advertised.isPresent()) {
+            return Listing.of(advertised.get(), host);
+        }
+        return new Listing(instance, host, wanted.stream().anyMatch(isIt) ? State.TOO_MANY : State.WAITING);
     }
 
     @Override

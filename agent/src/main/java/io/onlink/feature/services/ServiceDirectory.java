@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,13 +26,20 @@ import java.util.stream.Stream;
  * @param claims of the members
  * @param absent the hosts that have lost their routes. They keep their names
  * @param silent the peers whose agents are not heard
+ * @param complete whether gossip has learned all members
  */
 record ServiceDirectory(
         Config config,
         PeerView view,
         Collection<Advertisement> claims,
         List<Advertisement> absent,
-        Map<NodeName, Silence> silent) {
+        Map<NodeName, Silence> silent,
+        boolean complete) {
+    /** Returns whether gossip hears the agent of any peer. */
+    boolean hearsPeer() {
+        return claims.size() > silent.size();
+    }
+
     /** All instances, ordered by service. Those of this host come first, and the others are ordered by host. */
     List<Listing> with(List<Listing> own) {
         List<Listing> all = Stream.concat(
@@ -60,11 +68,29 @@ record ServiceDirectory(
                 .filter(one -> one.isOk() && !isDoubtful(one))
                 .map(Listing::service)
                 .collect(Collectors.toSet());
-        return judged.stream()
+        return withOneOfEachSingle(judged.stream()
                 .map(one -> one.isOk() && isDoubtful(one) && served.contains(one.service())
                         ? one.with(State.UNREACHABLE)
                         : one)
                 .sorted(Comparator.comparing(Listing::service))
+                .toList());
+    }
+
+    /**
+     * Leaves only one instance of each single service in the answers. If several claim that place, an instance whose
+     * host has heard its peers wins, and then the first name of a host. All hosts use this rule.
+     */
+    private static List<Listing> withOneOfEachSingle(List<Listing> all) {
+        Comparator<Listing> rank =
+                Comparator.comparing((Listing one) -> one.instance().role()).thenComparing(Listing::host);
+        Map<String, Listing> winners = all.stream()
+                .filter(one -> one.isOk() && one.instance().role().servesAlone())
+                .collect(Collectors.toMap(Listing::service, one -> one, BinaryOperator.minBy(rank)));
+        return all.stream()
+                .map(one ->
+                        one.isOk() && !winners.getOrDefault(one.service(), one).equals(one)
+                                ? one.with(State.STANDBY)
+                                : one)
                 .toList();
     }
 
@@ -75,7 +101,7 @@ record ServiceDirectory(
                 .map(one -> one.within(subnets))
                 .filter(one -> !one.addresses().isEmpty())
                 .distinct()
-                .map(one -> new Listing(one, claim.name(), State.OK));
+                .map(one -> Listing.of(one, claim.name()));
     }
 
     private boolean isDoubtful(Listing one) {

@@ -1,23 +1,23 @@
 package io.onlink.feature.services;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.ServiceRule;
+import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
-import io.onlink.core.mesh.Instance;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
-import io.onlink.feature.services.Listing.State;
+import io.onlink.feature.workload.Network;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The services of the whole mesh as this host sees them, with their notes and their metric. Any thread. */
@@ -28,11 +28,11 @@ public final class Services implements Subsystem {
     private volatile ServiceDirectory directory;
 
     /** The arguments are those of {@link LocalServices}. */
-    public Services(Config config, List<Prefix> subnets, Runnable onChange) {
+    public Services(Config config, List<Prefix> subnets, Stored<String> drained, Runnable onChange) {
         this.config = config;
         this.subnets = subnets;
-        this.local = new LocalServices(config, subnets, onChange);
-        this.directory = new ServiceDirectory(config, PeerView.EMPTY, List.of(), List.of(), Map.of());
+        this.local = new LocalServices(config, subnets, drained, onChange);
+        this.directory = new ServiceDirectory(config, PeerView.EMPTY, List.of(), List.of(), Map.of(), false);
     }
 
     public LocalServices local() {
@@ -41,16 +41,40 @@ public final class Services implements Subsystem {
 
     @Override
     public void afterPass(PassReport report) {
-        follow(new ServiceDirectory(
+        ServiceDirectory mesh = new ServiceDirectory(
                 config,
                 report.status().view(),
                 report.news().known(),
                 report.news().absent(),
-                report.status().silent()));
+                report.status().silent(),
+                report.status().viewComplete());
+        follow(mesh, System.nanoTime());
     }
 
-    void follow(ServiceDirectory now) {
-        directory = now;
+    void follow(ServiceDirectory mesh, long now) {
+        directory = mesh;
+        local.follow(mesh, now);
+    }
+
+    /** Returns this host's name. */
+    public String host() {
+        return config.nodeName();
+    }
+
+    /** Returns the address of each host's name server, by the name of the host. This host is included. */
+    public Map<String, Ip> nameServers() {
+        Map<String, Ip> servers = new TreeMap<>();
+        if (config.dns()) {
+            servers.put(host(), Network.RESOLVER);
+        }
+        for (Peer peer : directory.view().peers()) {
+            if (peer.features().contains(Feature.DNS)) {
+                Family.IPV4.among(peer.subnets()).stream()
+                        .findFirst()
+                        .ifPresent(subnet -> servers.put(peer.name().text(), subnet.tunnelAddress()));
+            }
+        }
+        return servers;
     }
 
     /** Ordered by service. The instances of this host come first. */
@@ -71,78 +95,9 @@ public final class Services implements Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        if (!to.isThorough()) {
-            return;
+        if (to.isThorough()) {
+            new ServiceNotes(config, local, listings()).all().forEach(to::problem);
         }
-        List<Listing> all = listings();
-        if (Sighting.isOutdated(config)) {
-            to.problem(Code.SERVICE
-                    .note(
-                            "onlink-containers does not run, so services and their access rules keep their last addresses")
-                    .run("run", "systemctl start onlink-dns onlink-containers"));
-        }
-        List<String> refused = offers(all, State.REFUSED);
-        note("the hosts of these services may not offer them", refused)
-                .ifPresent(note -> to.problem(note.run(
-                        "if the first one is yours, run on all hosts", "onlink set service-hosts+=" + refused.get(0))));
-        note("these services have the name of a host, so DNS leaves them out", offers(all, State.NAME_OF_HOST))
-                .ifPresent(note -> to.problem(note.advise("rename the service")));
-        note("this host has too many instances to advertise these", offers(all, State.TOO_MANY))
-                .ifPresent(note -> to.problem(note.advise("offer at most " + ServiceRule.MAX_INSTANCES
-                        + " instances on one host, and fewer if their names are long")));
-        note(
-                        "the containers at these addresses have an invalid label or alias",
-                        local.seen(Sighting.Kind.INVALID).stream()
-                                .map(one -> one.addresses().get(0).toString())
-                                .toList())
-                .ifPresent(note -> to.problem(note.advise("a service has a name of a-z 0-9 _ - , without a dot")));
-        note(
-                        "no instance matches these access rules",
-                        config.allow().stream()
-                                .filter(rule -> config.access() != Config.AccessMode.OFF
-                                        && rule.to()
-                                                .service()
-                                                .filter(name -> all.stream()
-                                                        .map(Listing::service)
-                                                        .noneMatch(name::equals))
-                                                .isPresent())
-                                .map(Object::toString)
-                                .toList())
-                .ifPresent(
-                        note -> to.problem(
-                                note.advise(
-                                        "compare the names with 'onlink services'. Containers offer services only on hosts with 'dns: true'")));
-        note(
-                        "containers on this host miss instances of these services, because their runtime answers the name itself",
-                        hidden(all))
-                .ifPresent(
-                        note -> to.problem(
-                                note.advise(
-                                        "replace the alias by the label onlink.service=NAME. With Docker, also rename a container or Compose service that is called NAME")));
-    }
-
-    private static List<String> offers(List<Listing> all, State state) {
-        return all.stream()
-                .filter(one -> one.state() == state)
-                .map(one -> one.service() + "@" + one.host())
-                .distinct()
-                .toList();
-    }
-
-    private List<String> hidden(List<Listing> all) {
-        List<Instance> answered = local.seen(Sighting.Kind.LOCAL);
-        Set<String> names = answered.stream().map(Instance::service).collect(Collectors.toSet());
-        return all.stream()
-                .filter(one -> one.isOk() && names.contains(one.service()) && !answered.contains(one.instance()))
-                .map(Listing::service)
-                .distinct()
-                .toList();
-    }
-
-    private static Optional<Problem> note(String text, List<String> subjects) {
-        return subjects.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Code.SERVICE.note(text + ": " + Problem.some(subjects)));
     }
 
     /** Each host counts only its own instances, so that the number of series does not grow with the square of the mesh. */

@@ -6,6 +6,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Instance;
 import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.workload.RootRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,12 @@ public record Sighting(Kind kind, Instance instance, String process) {
         UP,
         /** It runs, but is paused, or has a health check and is not healthy. */
         UNHEALTHY,
+        /** It has got its stop signal, and still runs. */
+        STOPPING,
+        /** It has the label {@code onlink.single}. Another line tells its condition. */
+        SINGLE,
+        /** It has the name of the service as an alias. Another line tells its condition. */
+        ALIAS,
         /** The runtime's own resolver answers this name with this container. */
         LOCAL,
         /** The container's label or alias has a name that no service can have. */
@@ -83,8 +90,16 @@ public record Sighting(Kind kind, Instance instance, String process) {
 
     /** Whether there are instances that nothing keeps current. */
     static boolean isOutdated(Config config) {
-        return read(config).lines().anyMatch(line -> line.startsWith("up ") || line.startsWith("unhealthy "))
-                && !Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:onlink-containers.service"));
+        return read(config).lines().anyMatch(line -> line.matches("(up|unhealthy|stopping) .*"))
+                && !RootRequest.helperRuns();
+    }
+
+    /** Returns the containers in the lines {@code outside CONTAINER PID}. They have the label, but not the network. */
+    static List<String> outside(String lines) {
+        return lines.lines()
+                .filter(line -> line.startsWith("outside "))
+                .map(line -> line.split(" ", -1)[1])
+                .toList();
     }
 
     /** The instances that run on this host now, healthy or not. */
@@ -94,7 +109,7 @@ public record Sighting(Kind kind, Instance instance, String process) {
 
     static List<Instance> running(List<Sighting> all) {
         return all.stream()
-                .filter(one -> one.kind == Kind.UP || one.kind == Kind.UNHEALTHY)
+                .filter(one -> one.kind == Kind.UP || one.kind == Kind.UNHEALTHY || one.kind == Kind.STOPPING)
                 .map(Sighting::instance)
                 .distinct()
                 .toList();

@@ -16,6 +16,7 @@ import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Silence;
 import io.onlink.feature.access.Policies;
@@ -40,10 +41,13 @@ class ServicesTest {
 
     private Config config;
     private Services services;
+    private List<String> drained = List.of();
+    private List<Advertisement> absent = List.of(Claims.one("Off 192.0.2.8 10.42.8.0/24"));
+    private Instance.Role role = Instance.Role.REPLICA;
 
     private void start(String settings) throws ConfigException {
         config = Policies.config(settings);
-        services = new Services(config, Policies.SUBNETS, () -> {});
+        services = new Services(config, Policies.SUBNETS, new Stored<>(drained, list -> drained = list), () -> {});
     }
 
     /** Each offer has the form HOST SERVICE ADDRESS... The host "off" has lost its routes. */
@@ -53,12 +57,12 @@ class ServicesTest {
                 .map(words -> Claims.one(words[0] + " 192.0.2.9 10.42.0.0/16")
                         .attached(Attachment.NONE.offering(List.of(new Instance(
                                 words[1],
-                                Stream.of(words).skip(2).map(Ip::parse).toList())))))
+                                Stream.of(words).skip(2).map(Ip::parse).toList(),
+                                role)))))
                 .toList();
         PeerView view = new PeerView(
                 Policies.PEERS.stream().sorted(Comparator.comparing(Peer::name)).toList(), List.of());
-        services.follow(
-                new ServiceDirectory(config, view, claims, List.of(Claims.one("Off 192.0.2.8 10.42.8.0/24")), silent));
+        services.follow(new ServiceDirectory(config, view, claims, absent, silent, true), 0);
     }
 
     private String notes() {
@@ -150,7 +154,7 @@ class ServicesTest {
     void runEndsBeforeNewHostsWouldDoubtItsIncarnation() throws ConfigException {
         AtomicInteger restarts = new AtomicInteger();
         start("service=none");
-        services.local().start(Claims.one("db-1 192.0.2.1 10.42.1.0/24"), restarts::incrementAndGet);
+        services.local().start(Claims.one("db-1 192.0.2.1 10.42.1.0/24"), () -> true, restarts::incrementAndGet);
 
         for (int change = 1; change <= 500; change++) {
             assertThat(restarts).hasValue(0);
@@ -158,6 +162,76 @@ class ServicesTest {
         }
 
         assertThat(restarts).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "false, false"})
+    void runGoesOnWhileAPeerIsAbsentOrAKeyChanges(boolean hasAbsent, boolean idle) throws ConfigException {
+        AtomicInteger restarts = new AtomicInteger();
+        start("service=none");
+        services.local().start(Claims.one("db-1 192.0.2.1 10.42.1.0/24"), () -> idle, restarts::incrementAndGet);
+        absent = hasAbsent ? absent : List.of();
+        hear(Map.of());
+
+        for (int change = 1; change <= 850; change++) {
+            assertThat(restarts).hasValue(0);
+            services.local().update(change % 2 == 1 ? "up db 1 10.42.1.2" : "", change * 60L * SECOND);
+        }
+
+        assertThat(restarts).hasValue(1);
+    }
+
+    @Test
+    void stoppingInstanceLeavesTheAnswersAndKeepsItsRule() throws ConfigException {
+        start("service=none");
+        services.local().update("stopping web 1 10.42.1.2\noutside stray 2", 0);
+
+        assertThat(services.hostsFile()).isEmpty();
+        assertThat(services.local().running()).map(Instance::service).containsExactly("web");
+        assertThat(notes()).contains("not in the network onlink: stray");
+    }
+
+    @Test
+    void drainOutlastsARestartAndCoversNewInstances() throws ConfigException {
+        start("service=none");
+        services.close();
+        services.local().drain("web");
+        start("service=none");
+        services.close();
+        String lines = "up web 1 10.42.1.2\nup db 2 10.42.1.3";
+        services.local().update(lines, 0);
+        assertThat(services.hostsFile()).isEqualTo("10.42.1.3 db.onlink\n");
+        assertThat(services.local().running()).hasSize(2);
+        assertThat(notes()).contains("leaves out its instances of web", "onlink drain --undo");
+
+        services.local().undrain(LocalServices.ALL);
+        services.local().update(lines, 2 * SECOND);
+        assertThat(services.hostsFile()).contains("web.onlink");
+
+        assertThat(services.local().drainUntilRestart()).isTrue();
+        assertThat(services.hostsFile()).isEmpty();
+        assertThat(drained).isEmpty();
+    }
+
+    @Test
+    void aliasOnTwoHostsKeepsBothAddressesAndGetsANote() throws ConfigException {
+        start("service=none");
+        role = Instance.Role.ALIAS;
+        hear(Map.of(), "ops db 10.42.4.2", "web-1 db 10.42.2.2");
+
+        assertThat(services.hostsFile()).isEqualTo("10.42.2.2 db.onlink\n10.42.4.2 db.onlink\n");
+        assertThat(notes()).contains("db on ops and web-1");
+    }
+
+    @Test
+    void offerWithoutTheLabelLosesAgainstASingleOneAndIsNamed() throws ConfigException {
+        start("service=db");
+        services.local().update("", 0);
+        role = Instance.Role.SINGLE;
+        hear(Map.of(), "ops db 10.42.4.2");
+
+        assertThat(services.hostsFile()).isEqualTo("10.42.4.2 db.onlink\n");
+        assertThat(notes()).contains("host with 0.6.0: db@db-1");
     }
 
     @Test
@@ -178,7 +252,7 @@ class ServicesTest {
         NodeKeyPair keys = NodeKeyPair.generate(new SplittableRandom(1));
         Advertisement first = KeyedClaim.of("db-1 192.0.2.1 10.42.1.0/24", keys).signed();
         start("service=none");
-        services.local().start(first, () -> {});
+        services.local().start(first, () -> true, () -> {});
         services.local()
                 .update(
                         IntStream.range(10, 99)
