@@ -358,6 +358,7 @@ class ArchitectureTest {
                         "AgentWait",
                         "Cluster",
                         "Doctor",
+                        "DrainCommand",
                         "EncryptionThread",
                         "KeyJob",
                         "NamespaceLock",

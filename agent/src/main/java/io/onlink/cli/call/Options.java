@@ -30,6 +30,13 @@ public final class Options {
             "", "NAME", "The name or node IP of a peer, or the name of a workload or service.\nDefault: this host.");
     public static final Option OUTPUT = required("", "DIR", "The directory to write; it is created if necessary.");
     public static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
+    public static final Option FOLLOW =
+            optional("--follow", "", "Keep running, and keep the names and services of the containers current.");
+    public static final Option DRAINED =
+            optional("", "SERVICE", "The name of a service.\nDefault: all services of this host.");
+    public static final Option UNDO = optional("--undo", "", "Put the instances back into DNS.");
+    public static final Option UNTIL_RESTART = optional(
+            "--until-restart", "", "Drain all services until the agent starts again, and wait only 5 s for the peers.");
     public static final Option YES = optional("--yes", "", "Do not ask.");
     public static final Option ADDRESS = required(
             "",

@@ -40,7 +40,7 @@ import java.util.function.Supplier;
  * returns either parsed values, or a {@link Printout} that is only for the user to read. docs/internals/trust.md lists the checks.
  *
  * <p>A method that declares {@link ExitException} throws it if the agent is missing, refuses, or gives an invalid answer. The other
- * methods return an empty result then. All pages exist in 0.5.0, because an upgrade replaces the commands before the agent.
+ * methods return an empty result then. An upgrade replaces the commands before the agent, so a page may be missing.
  */
 public final class AgentClient {
     // Status codes of RFC 9110 section 15.
@@ -164,6 +164,27 @@ public final class AgentClient {
                                 .map(address -> Ip.parse(String.valueOf(address.value())))
                                 .toList())
                 .orElse(List.of());
+    }
+
+    /** Returns the instances, name servers and drained services that the agent knows. */
+    public ServiceFacts serviceFacts() throws ExitException {
+        String services = accepted(get("/v1/services.json"));
+        return parse(accepted(get("/v1/drain.json")), page -> ServiceFacts.parse(page, services));
+    }
+
+    /** Takes this host's instances of a service out of DNS, or puts them back. The empty name stands for all. */
+    public void setDrained(String service, boolean drained) throws ExitException {
+        var unused = post((drained ? "/v1/drain/" : "/v1/undrain/") + service);
+    }
+
+    /** Takes all instances of this host out of DNS until the agent starts again. */
+    public void drainUntilRestart() throws ExitException {
+        var unused = post("/v1/withdraw");
+    }
+
+    /** Tells a running agent that {@code onlink-containers} has written its files. */
+    public void instancesHaveChanged() {
+        var unused = tryAsk("POST", "/v1/instances");
     }
 
     /** Whether some host offers a service of this name. */
@@ -403,8 +424,8 @@ public final class AgentClient {
 
     private Optional<Reply> tryAsk(String method, String page) {
         try {
-            return Optional.of(send(method, page));
-        } catch (IOException e) {
+            return Optional.of(isForUsers(page) ? askAsUser(page) : send(method, page));
+        } catch (IOException | ExitException e) {
             return Optional.empty();
         }
     }
@@ -417,11 +438,20 @@ public final class AgentClient {
         try {
             return send(method, page);
         } catch (IOException e) {
-            ExitException failure = noAnswer(e);
-            if (failure.status() == ExitException.NO_PERMISSION && UserPages.has(page)) {
+            if (isForUsers(page)) {
                 return askAsUser(page);
             }
-            throw failure;
+            throw noAnswer(e);
+        }
+    }
+
+    /** Returns whether this user may not use the control socket, but can get the page from the socket for users. */
+    private boolean isForUsers(String page) {
+        try {
+            agent.socket().getFileSystem().provider().checkAccess(agent.socket(), AccessMode.WRITE);
+            return false;
+        } catch (IOException e) {
+            return e instanceof AccessDeniedException && UserPages.has(page);
         }
     }
 

@@ -16,33 +16,29 @@ import java.util.Optional;
 
 /** The lookups of {@code onlink doctor}. dnsmasq can run with the right files and still give no answer, and the host may not ask it. */
 final class Lookups {
-
-    // RFC 1035 section 4.1.1.
-    private static final int NO_ERROR = 0;
-    private static final int NAME_ERROR = 3;
-
     private Lookups() {}
 
     /** The first lookup that fails. Call it only while dnsmasq runs. */
     static Optional<Problem> problem(Config config) throws ExitException {
         String name = config.nodeName().toLowerCase(Locale.ROOT) + NodeName.DOMAIN;
         String resolver = Network.RESOLVER.toString();
-        int own = ask(resolver, name, 2);
+        DnsAnswer own = DnsAnswer.ask(resolver, name, 2);
         Path file = Path.of("/etc/resolv.conf");
         List<String> servers = (Files.exists(file) ? HostFiles.read(file) : "")
                 .lines()
                 .filter(line -> line.matches("nameserver\\s+[0-9a-fA-F.:]+\\s*"))
                 .map(line -> line.split("\\s+", -1)[1])
                 .toList();
-        if (!isAnswer(own)
-                || (servers.stream().anyMatch(server -> isAnswer(ask(server, "", 1)))
-                        && !isAnswer(ask(resolver, "", servers.size() + 1)))) {
+        if (!own.isAnswer()
+                || (servers.stream()
+                                .anyMatch(server -> DnsAnswer.ask(server, "", 1).isAnswer())
+                        && !DnsAnswer.ask(resolver, "", servers.size() + 1).isAnswer())) {
             return Optional.of(Code.DNS
                     .error("the name server " + resolver + " does not resolve "
-                            + (isAnswer(own) ? "names outside the mesh, although this host does" : name))
+                            + (own.isAnswer() ? "names outside the mesh, although this host does" : name))
                     .run("see 'journalctl -u onlink-dns', and try", "systemctl restart onlink-dns"));
         }
-        if (own == NO_ERROR
+        if (own.code() == DnsAnswer.NO_ERROR
                 && Programs.run("systemctl", "-q", "is-active", "systemd-resolved")
                         .succeeded()
                 && !Programs.run("getent", "hosts", name).succeeded()) {
@@ -53,14 +49,20 @@ final class Lookups {
                                     + ". For the names of hosts alone, run",
                             "onlink set names=true"));
         }
+        if (resolvedCachesLoopback()) {
+            return Optional.of(Code.DNS
+                    .note("systemd-resolved has CacheFromLocalhost=yes, so a member can redirect any name of the mesh")
+                    .advise("delete that line from its settings, and restart systemd-resolved"));
+        }
         return Optional.empty();
     }
 
-    private static boolean isAnswer(int code) {
-        return code == NO_ERROR || code == NAME_ERROR;
-    }
-
-    private static int ask(String server, String name, int tries) {
-        return DnsAnswer.ask(server, name, tries).code();
+    private static boolean resolvedCachesLoopback() {
+        List<String> lines = Programs.run("systemd-analyze", "cat-config", "systemd/resolved.conf")
+                .output()
+                .lines()
+                .filter(line -> line.matches("\\s*CacheFromLocalhost\\s*=.*"))
+                .toList();
+        return !lines.isEmpty() && lines.get(lines.size() - 1).matches("(?i).*=\\s*(1|y|yes|t|true|on)\\s*");
     }
 }
