@@ -454,6 +454,7 @@ public final class DoctorChecks {
         if (config.dns() && ResolverService.runs()) {
             checked.add("lookups");
             Lookups.problem(config).ifPresent(problems::add);
+            Containers.missingResolver().ifPresent(problems::add);
         }
         if (isService(config)) {
             Runtimes.missingNetwork().or(Containers::strictFilter).ifPresent(problems::add);

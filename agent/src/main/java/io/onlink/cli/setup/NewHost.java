@@ -15,6 +15,7 @@ import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.query.StoppedAgent;
+import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.NetworkManagers;
@@ -178,6 +179,9 @@ final class NewHost {
                 && config.masquerade()
                 && config.cni().isEmpty()) {
             connectRuntime(agent);
+            if (config.dns()) {
+                Containers.missingResolver().ifPresent(note -> out.println("note: " + note));
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.onlink.base.http.Tree;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,36 @@ public final class Containers {
             }
         }
         return reasons;
+    }
+
+    /** Returns a note if Docker's containers in the network onlink do not ask dnsmasq. Call it with the setting dns. */
+    public static Optional<Problem> missingResolver() throws ExitException {
+        if (!DockerNetwork.runs() || !Runtimes.isConnected(ContainerRuntime.DOCKER)) {
+            return Optional.empty();
+        }
+        String settings = Files.exists(DOCKER_SETTINGS) ? HostFiles.read(DOCKER_SETTINGS) : "";
+        Path file = Path.of("/etc/resolv.conf");
+        // Docker uses the host's name servers only if its own settings have none.
+        boolean throughHost = Tree.parse(settings.getBytes(StandardCharsets.UTF_8))
+                        .list("dns")
+                        .isEmpty()
+                && Files.exists(file)
+                && HostFiles.read(file)
+                        .lines()
+                        .anyMatch(line -> line.matches("nameserver\\s+(127\\.0\\.0\\.5[34]|169\\.254\\.114\\.53)\\s*"));
+        if (throughHost || hasResolver(settings, "dns")) {
+            return Optional.empty();
+        }
+        List<Running> attached =
+                running("docker").filter(one -> !one.gateway.isEmpty()).toList();
+        if (!attached.isEmpty() && attached.stream().allMatch(Running::usesResolver)) {
+            return Optional.empty();
+        }
+        return Optional.of(Code.DNS
+                .note("Docker's containers cannot resolve the names of the mesh, unless they are given --dns "
+                        + Network.RESOLVER)
+                .advise("add \"dns\": [\"" + Network.RESOLVER + "\"] to " + DOCKER_SETTINGS
+                        + ", and restart Docker and its containers"));
     }
 
     /** A container in two networks answers through its default route. Strict reverse path filtering (RFC 3704 section 2.2) forbids that. */
