@@ -21,6 +21,7 @@ import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.grant.ThisHost;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.AgentLookup;
+import io.onlink.cli.query.DrainCommand;
 import io.onlink.cli.query.PingCommands;
 import io.onlink.cli.setup.HostPreflight;
 import io.onlink.cli.setup.InitCommand;
@@ -296,6 +297,17 @@ final class CommandTable {
                         Return settings of this host to their defaults.
                         Works like 'onlink set'.
                         $ onlink unset mtu"""),
+                new Command(
+                        "drain",
+                        CHANGE,
+                        with(PLACE, Options.DRAINED, Options.UNDO, Options.UNTIL_RESTART, Options.YES),
+                        DrainCommand::run,
+                        """
+                        Take this host's instances out of DNS, before you stop them.
+                        Waits up to 30 s for the name servers of all hosts, and then 5 s for the caches of clients.
+                        Ends with exit status 1 if a host has not confirmed. The drain lasts until --undo.
+                        $ onlink drain web
+                        $ onlink drain web --undo"""),
                 new Command("key", CHANGE, KEY, """
                         Show or change the keys of the whole mesh.
                         $ onlink key rotate"""),
@@ -380,8 +392,9 @@ final class CommandTable {
                         Keep network managers away from the links of the mesh. The service runs it for new settings.
                         A link that another program has configured stays with that program.
                         $ onlink hide-links"""),
-                new Command("containers", Help.FOR_UNITS, List.of(), HostCommands::containers, """
-                        Let new networks of Docker and Podman pass the filters. The service runs it while the agent is stopped.
+                new Command("containers", Help.FOR_UNITS, List.of(Options.FOLLOW), HostCommands::containers, """
+                        Follow the networks and containers of Docker and Podman. The service runs it.
+                        Without --follow, it only lets new networks pass the filters while the agent is stopped.
                         $ onlink containers"""),
                 new Command("kubernetes", Help.FOR_UNITS, List.of(), HostCommands::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.

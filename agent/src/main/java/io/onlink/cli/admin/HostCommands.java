@@ -7,7 +7,6 @@ import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.ExitException;
-import io.onlink.base.error.IoErrors;
 import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Json;
 import io.onlink.cli.call.Invocation;
@@ -15,17 +14,17 @@ import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.client.AgentClient;
-import io.onlink.cli.query.AgentCommands;
+import io.onlink.cli.containers.ContainersDaemon;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.query.RootFiles;
 import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.NetworkManagers;
 import io.onlink.cli.system.ResolverService;
-import io.onlink.cli.system.Service;
 import io.onlink.cli.token.Tokens;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
@@ -37,8 +36,6 @@ import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.kubernetes.Preparation;
 import io.onlink.feature.names.HostNames;
-import io.onlink.feature.names.HostsFile;
-import io.onlink.feature.names.ResolverFiles;
 import io.onlink.host.preflight.BootSettings;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.EarlyAccess;
@@ -51,7 +48,6 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -107,30 +103,16 @@ public final class HostCommands {
 
     public static int containers(Invocation call) throws ConfigException, ExitException {
         new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
+        if (call.has(Options.FOLLOW)) {
+            return ContainersDaemon.run();
+        }
         EarlyWorkloads.followBridges();
         return 0;
     }
 
     public static int names(Invocation call) throws ConfigException, ExitException {
-        AgentClient agent = AgentLookup.find(call);
-        Optional<ResolverFiles> dns = agent.resolverFiles();
-        if (dns.isPresent() && agent.location().isDefault() && Service.isInstalled()) {
-            ResolverService.apply(dns.get(), call.streams().err());
-        }
-        AgentCommands.updatePodman(agent, call.streams().err());
-        writeNames(agent.names());
+        RootFiles.update(AgentLookup.find(call), call.streams().err());
         return 0;
-    }
-
-    private static void writeNames(List<String> lines) throws ExitException {
-        try {
-            if (!HostsFile.SYSTEM.read().equals(lines)) {
-                HostsFile.SYSTEM.write(lines);
-            }
-        } catch (IOException e) {
-            throw ExitException.unavailable("cannot change " + HostsFile.SYSTEM.file() + ": " + IoErrors.text(e)
-                    + "; it must be a file that root can replace, not a mount");
-        }
     }
 
     public static int config(Invocation call, Outcome outcome) throws ConfigException, ExitException {
@@ -237,7 +219,7 @@ public final class HostCommands {
                 Containers.needResolver().forEach(reason -> System.err.println("onlink: warning: " + reason));
                 ResolverService.remove();
                 HostFiles.delete(Path.of("/run/onlink-subnet.env"));
-                writeNames(List.of());
+                RootFiles.writeHosts(List.of());
             } else {
                 OwnedTable.remove(TableNames.DNS);
             }

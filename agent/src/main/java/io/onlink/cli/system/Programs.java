@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -63,17 +65,30 @@ public final class Programs {
         return run("/bin/sh", "-c", script);
     }
 
+    /** Starts a program whose standard output the caller reads. Its errors go to those of this process. */
+    public static Process start(List<String> command) throws IOException {
+        Process process =
+                builder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        process.getOutputStream().close();
+        return process;
+    }
+
+    private static ProcessBuilder builder(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+        builder.environment().put("LC_ALL", "C.UTF-8");
+        builder.environment().remove("LANGUAGE");
+        builder.environment().put("PATH", PATH);
+        // Docker commands must reach this host's daemon, even if the user's Docker context names another host.
+        builder.environment().remove("DOCKER_CONTEXT");
+        builder.environment().put("DOCKER_HOST", DockerNetwork.HOST);
+        find(command.get(0)).ifPresent(file -> builder.command().set(0, file.toString()));
+        return builder;
+    }
+
     public static Result run(String... command) {
         try {
-            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-            builder.environment().put("LC_ALL", "C.UTF-8");
-            builder.environment().remove("LANGUAGE");
-            builder.environment().put("PATH", PATH);
-            // Docker commands must reach this host's daemon, even if the user's Docker context names another host.
-            builder.environment().remove("DOCKER_CONTEXT");
-            builder.environment().put("DOCKER_HOST", DockerNetwork.HOST);
-            find(command[0]).ifPresent(file -> builder.command().set(0, file.toString()));
-            Process process = builder.start();
+            Process process =
+                    builder(List.of(command)).redirectErrorStream(true).start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return new Result(process.waitFor(), output.strip());

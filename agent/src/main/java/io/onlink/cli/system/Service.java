@@ -33,7 +33,8 @@ public final class Service {
             "onlink-names.path",
             "onlink-names.service",
             "onlink-subnet.service",
-            "onlink-users.service");
+            "onlink-users.service",
+            "libpod-.scope.d/onlink.conf");
     private static final Path UNIT_DIRECTORY = Path.of("/etc/systemd/system");
     private static final String CNI_GROUP = "onlink-cni";
     /** This text marks an error in a line of the agent's log. */

@@ -1,0 +1,172 @@
+package io.onlink.cli.containers;
+
+import io.onlink.base.error.ExitException;
+import io.onlink.base.http.Tree;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.Programs;
+import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.workload.Network;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URLEncoder;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * This class reads Docker's containers through the Engine API on its socket. It speaks HTTP/1.0 (RFC 1945), so that a
+ * body is plain JSON that ends with the connection. The paths have no version, so each daemon answers in its own one.
+ */
+final class DockerSource implements ContainerSource {
+    private static final Path SOCKET = Path.of("/run/docker.sock");
+
+    /** This file remembers Docker's option {@code live-restore} for the time in which Docker cannot be asked. */
+    private static final Path LIVE_RESTORE = ResolverFiles.DIRECTORY.resolve("docker.live-restore");
+
+    private static final String EVENTS = """
+            {"event": ["create", "start", "restart", "kill", "die", "rename", "connect", "disconnect", \
+            "health_status", "pause", "unpause", "reload"]}""";
+
+    private static final String INSPECT = "/containers/[0-9a-f]+/json";
+
+    private final StopSignals signals = new StopSignals();
+
+    @Override
+    public String name() {
+        return "docker";
+    }
+
+    @Override
+    public Object fingerprint() {
+        return List.of(
+                SOCKET.toFile().lastModified(),
+                Path.of("/run/docker.pid").toFile().lastModified());
+    }
+
+    @Override
+    public boolean isAvailable() {
+        try {
+            // The package podman-docker makes the socket a link to that of Podman.
+            if (SOCKET.toRealPath().toString().contains("podman")) {
+                return false;
+            }
+        } catch (IOException missing) {
+            return false;
+        }
+        // Through docker.socket, a question would start a Docker that was stopped on purpose.
+        List<String> states = Programs.run("systemctl", "is-active", "docker.service", "docker.socket")
+                .output()
+                .lines()
+                .toList();
+        boolean stopped = states.size() == 2 && !states.get(0).matches("active|activating|reloading");
+        if (stopped && states.get(1).equals("active")) {
+            return false;
+        }
+        // A stopped docker.socket leaves its file behind.
+        try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(SOCKET))) {
+            return socket.isConnected();
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean keepsContainers() {
+        try {
+            return HostFiles.read(LIVE_RESTORE).strip().equals("true");
+        } catch (ExitException unknown) {
+            return false;
+        }
+    }
+
+    @Override
+    public List<Container> read() throws IOException {
+        List<Tree> all = get("/containers/json").list();
+        Set<String> projects = all.stream()
+                .filter(DockerSource::isInNetwork)
+                .map(one -> Container.Labels.of(one.at("Labels")).project())
+                .filter(project -> !project.isEmpty())
+                .collect(Collectors.toSet());
+        List<Container> containers = new ArrayList<>();
+        for (Tree entry : all) {
+            Container.Labels labels = Container.Labels.of(entry.at("Labels"));
+            boolean matters = isInNetwork(entry) || !labels.services().isEmpty() || projects.contains(labels.project());
+            if (matters && entry.text("Id").matches("[0-9a-f]+")) {
+                Tree json = get("/containers/" + entry.text("Id") + "/json");
+                Container.parse(json, signals.hasStopSignal(json)).forEach(containers::add);
+            }
+        }
+        return containers;
+    }
+
+    private static boolean isInNetwork(Tree entry) {
+        return entry.at("NetworkSettings", "Networks", Network.NAME).value() != null;
+    }
+
+    @Override
+    public void followEvents(Runnable trigger) throws IOException {
+        try (BufferedReader events = open("/events?filters=" + URLEncoder.encode(EVENTS, StandardCharsets.UTF_8))) {
+            signals.clear();
+            trigger.run();
+            noteLiveRestore();
+            for (String line = events.readLine(); line != null; line = events.readLine()) {
+                Tree event = Tree.parse(line.getBytes(StandardCharsets.UTF_8));
+                signals.follow(event);
+                trigger.run();
+                if (event.text("Action").equals("reload")) {
+                    noteLiveRestore();
+                }
+            }
+        }
+    }
+
+    private static void noteLiveRestore() throws IOException {
+        try {
+            HostFiles.update(LIVE_RESTORE, get("/info").isTrue("LiveRestoreEnabled") + "\n");
+        } catch (ExitException e) {
+            throw new IOException(e.text(), e);
+        }
+    }
+
+    private static Tree get(String path) throws IOException {
+        try (BufferedReader body = open(path)) {
+            StringBuilder text = new StringBuilder();
+            for (String line = body.readLine(); line != null; line = body.readLine()) {
+                text.append(line);
+            }
+            Tree json = Tree.parse(text.toString().getBytes(StandardCharsets.UTF_8));
+            if (json.value() == null) {
+                throw new IOException("the answer to " + path + " is no JSON");
+            }
+            return json;
+        }
+    }
+
+    /** Returns the body of the answer. An error of {@link #INSPECT} passes, so that it hides no other container. */
+    private static BufferedReader open(String path) throws IOException {
+        SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(SOCKET));
+        BufferedReader in =
+                new BufferedReader(new InputStreamReader(Channels.newInputStream(socket), StandardCharsets.UTF_8));
+        try {
+            socket.write(StandardCharsets.US_ASCII.encode("GET " + path + " HTTP/1.0\r\nHost: docker\r\n\r\n"));
+            String line = in.readLine();
+            if (line == null || !line.matches("HTTP/1\\.[01] " + (path.matches(INSPECT) ? "" : "200") + ".*")) {
+                throw new IOException("Docker has answered " + path + " with: " + line);
+            }
+            while (line != null && !line.isEmpty()) {
+                line = in.readLine();
+            }
+            return in;
+        } catch (IOException e) {
+            in.close();
+            throw e;
+        }
+    }
+}
