@@ -52,6 +52,8 @@ after_unpacking() {
     if [ -e /run/onlink.installing ]; then action=start && rm /run/onlink.installing; fi
     systemctl --system daemon-reload || true
     control "$action" onlink.service
+    # That unit must not go on with the jars of the old version.
+    control try-restart onlink-containers.service
 }
 
 print_advice() {

@@ -40,6 +40,7 @@ cp -a "%{_topdir}/files/." "%{buildroot}"
 /usr/bin/onlink
 /usr/lib/onlink
 /usr/lib/systemd/system/multi-user.target.wants/onlink-access.service
+/usr/lib/systemd/system/libpod-.scope.d
 /usr/lib/systemd/system/onlink*
 /usr/share/bash-completion/completions/onlink
 /usr/share/zsh/site-functions/_onlink

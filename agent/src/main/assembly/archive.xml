@@ -26,7 +26,7 @@
         <include>deploy/iproute2-onlink.conf</include>
         <include>deploy/kubernetes/*.yaml</include>
         <include>deploy/networkmanager/*</include>
-        <include>deploy/systemd/*</include>
+        <include>deploy/systemd/**</include>
         <include>grafana/README.md</include>
         <include>grafana/alerts/*.rules.yml</include>
         <include>grafana/dashboards/*</include>
