@@ -34,6 +34,24 @@ use_debian_13() {
   rm "$root/usr/bin/systemd-run"
 }
 
+SERVERS=$CACHE/servers-trixie
+need_servers() {
+  unpack_debian trixie "$(dpkg --print-architecture)" "$SERVERS" nginx redis-server redis-tools libatomic1 \
+    libjemalloc2 liblzf1
+}
+
+# Gives the hosts nginx and Redis, and writes nginx.conf with the lines of docs/services.md. After use_debian_13.
+add_servers() {
+  cp -a "$SERVERS"/usr/{bin,sbin,lib} "$DEBIAN_13/usr"
+  cat >"$FILES/nginx.conf" <<CONF
+daemon off; master_process off; pid /pid; user root; events {}
+http {
+  access_log off; $(printf '%s_temp_path /; ' client_body proxy fastcgi uwsgi scgi)
+  server { location / { $(sed -n '/^    resolver/,/proxy_pass/p' "$REPO/docs/services.md") } }
+}
+CONF
+}
+
 # import_busybox HOST RUNTIME: the image busybox has all commands of that program.
 import_busybox() {
   quiet at "$1" "mkdir -p /srv/image/bin; cp /bin/busybox /srv/image/bin; chroot /srv/image /bin/busybox --install -s /bin
