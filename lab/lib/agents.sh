@@ -32,7 +32,8 @@ start_agent() { agent_command "$@" && launch "$1" "${AGENT_COMMAND[@]}"; }
 agent_ends_with() {
   local status=0
   if ! within "${3:-$PATIENCE}" ended "${AGENT_PID[$1]}"; then
-    say "   the agent of ${1^^} still runs"
+    say "   the agent of ${1^^} still runs, with these threads:"
+    ps -Lo stat,wchan:20,comm -p "${AGENT_PID[$1]}" | indent
     return 1
   fi
   wait "${AGENT_PID[$1]}" 2>/dev/null || status=$?
