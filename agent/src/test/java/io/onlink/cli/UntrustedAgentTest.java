@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,6 +99,14 @@ class UntrustedAgentTest {
 
         assertThat(ServicesFile.readChecked(directory)).isEqualTo("10.42.1.2 db.onlink\n");
         assertThat(ServicesFile.readChecked(other)).isEmpty();
+    }
+
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void fifoInPlaceOfTheServicesBlocksNothing() throws IOException {
+        Commands.output("", "mkfifo", directory.resolve("services").toString());
+
+        assertThat(ServicesFile.readChecked(directory)).isEmpty();
     }
 
     private Path copyForUnits() throws IOException {

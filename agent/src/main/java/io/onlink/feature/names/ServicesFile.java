@@ -4,12 +4,13 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.ServiceNames;
 import io.onlink.feature.workload.NetworkFiles;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.StandardOpenOption;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -52,16 +53,18 @@ public final class ServicesFile {
 
     /**
      * Returns those lines of the agent's file that have only an address and the name of a service. The agent could
-     * write anything, so this method reads at most 32 MiB, and no link or device.
+     * write anything, so this method reads at most 32 MiB, follows no link, and does not wait for a FIFO.
      */
     public static String readChecked(Path runDir) throws IOException {
         Path file = runDir.resolve(NAME);
-        if (!Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                .isRegularFile()) {
+        if (Files.isSymbolicLink(file)) {
             return "";
         }
-        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            return new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1)
+        // A FIFO blocks an open for reading alone, but not one for reading and writing; see fifo(7). Its size is 0.
+        try (SeekableByteChannel channel = Files.newByteChannel(
+                file, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+            byte[] bytes = Channels.newInputStream(channel).readNBytes((int) Math.min(channel.size(), MAX_BYTES));
+            return new String(bytes, StandardCharsets.ISO_8859_1)
                     .lines()
                     .filter(LINE.asMatchPredicate())
                     .collect(Collectors.mapping(line -> line + "\n", Collectors.joining()));
