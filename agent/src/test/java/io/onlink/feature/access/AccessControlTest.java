@@ -4,6 +4,7 @@ import static io.onlink.feature.access.Policies.PEERS;
 import static io.onlink.feature.access.Policies.config;
 import static io.onlink.feature.access.Policies.pass;
 import static io.onlink.feature.access.Policies.plan;
+import static io.onlink.linux.Namespace.feed;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.linux.Namespace;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.Scrapes;
 import java.util.List;
@@ -112,6 +114,43 @@ class AccessControlTest {
                 }
                 report(access, true);
                 assertThat(problems(access)).contains("allow+=guest:tcp/80@other.onlink");
+            }
+        });
+    }
+
+    @Test
+    void otherAddressOfAContainerIsClosedOrNamed() throws Exception {
+        Namespace.inside(() -> {
+            Process container = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat").start();
+            try (AccessControl access = started(Statuses.history());
+                    Outside neighbour = new Outside("lan0");
+                    LinuxKernel kernel = LinuxKernel.open("tunl1")) {
+                assertThat(container.getInputStream().read()).isEqualTo('\n');
+                feed("ip -batch -", """
+                        link add mybr0 type bridge
+                        link add br-shop up type bridge
+                        address add 172.18.0.1/16 dev br-shop
+                        link add veth1 master mybr0 type veth peer name eth0 netns %1$s
+                        link add veth2 master br-shop type veth peer name eth1 netns %1$s
+                        """.formatted(container.pid()));
+                feed("nsenter -n -t " + container.pid() + " ip -batch -", """
+                        address add 10.42.1.2/24 dev eth0
+                        address add 172.18.0.2/16 dev eth1
+                        link add direct type veth peer name switch
+                        address add 192.0.2.99/24 dev direct
+                        """);
+
+                access.watchContainers(kernel.dump(), () -> {});
+                pass(access.protection(List::of), plan(PEERS));
+                report(access, true);
+
+                assertThat(neighbour.passes("192.0.2.4 172.18.0.2 tcp/80")).isFalse();
+                assertThat(neighbour.passes("192.0.2.4 172.18.0.3 tcp/80"))
+                        .as("a container outside the mesh")
+                        .isTrue();
+                assertThat(problems(access)).contains("bypass the access rules: 192.0.2.99");
+            } finally {
+                container.destroy();
             }
         });
     }
