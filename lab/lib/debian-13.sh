@@ -31,7 +31,7 @@ use_debian_13() {
   printf '%s\n' '[storage]' 'driver="vfs"' 'runroot="/run/podman-run"' 'graphroot="/srv/podman"' >"$root/etc/containers/storage.conf"
   printf '%s\n' '[main]' 'no-auto-default=*' dns=none >"$root/etc/NetworkManager/conf.d/lab.conf"
   # Podman would start its name server in a scope, which fails for a command from outside the host.
-  rm "$root/usr/bin/systemd-run"
+  mv "$root/usr/bin/systemd-run" "$root/usr/bin/systemd-run.real"
 }
 
 SERVERS=$CACHE/servers-trixie
