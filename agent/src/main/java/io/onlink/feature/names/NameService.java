@@ -112,6 +112,10 @@ public final class NameService implements Subsystem {
             String stamp = Files.exists(ResolverFiles.APPLIED) ? Files.readString(ResolverFiles.APPLIED) : "";
             boolean applied = config.dns() ? stamp.equals(now.stamp()) : !ResolverFiles.exist();
             boolean hasInstances = !config.dns() || ServicesFile.offer(config.runDir(), instances);
+            if (applied && instancesAreNew) {
+                // Root has done the earlier work, so the time of that request does not count for the new one.
+                request.renew();
+            }
             if (config.dns() && stamp.startsWith(now.settingsStamp())) {
                 if (!applied || !hasInstances) {
                     request.sendQuickly();
