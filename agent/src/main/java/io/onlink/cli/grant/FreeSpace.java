@@ -10,6 +10,7 @@ import io.onlink.base.key.NodeKey;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.SubnetPool;
+import io.onlink.core.status.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,9 @@ final class FreeSpace {
     void checkSubnet(Prefix subnet) {
         for (Holder other : others) {
             if (other.overlaps(List.of(subnet)) || other.addresses().stream().anyMatch(subnet::contains)) {
-                throw new IllegalArgumentException(subnet + " is taken by " + other.name() + "; choose another subnet");
+                throw new IllegalArgumentException(subnet + " is taken by " + other.name()
+                        + "; choose another subnet, or, if that holder is gone for good, first run: onlink remove "
+                        + Problem.word(other.name()) + (other.name().contains("*") ? "" : " --keep-key"));
             }
         }
     }
