@@ -91,11 +91,17 @@ public final class ResolverService {
                 control("start", err);
                 return;
             }
-            HostFiles.delete(ResolverFiles.APPLIED);
+            boolean onlyReload = applied.startsWith(files.settingsStamp());
+            if (onlyReload) {
+                // Without the stamp of the settings, the agent would ask for a restart of dnsmasq meanwhile.
+                HostFiles.writePublic(ResolverFiles.APPLIED, files.settingsStamp());
+            } else {
+                HostFiles.delete(ResolverFiles.APPLIED);
+            }
             HostFiles.writePublic(directory.resolve("dnsmasq.conf"), files.settings());
             HostFiles.writePublic(directory.resolve("names/hosts"), files.hosts());
             HostFiles.writePublic(directory.resolve("servers"), files.servers());
-            if (applied.startsWith(files.settingsStamp())) {
+            if (onlyReload) {
                 reload(err);
             } else {
                 HeldQueries queries = new HeldQueries(applied.isEmpty() ? List.of() : files.addresses());
