@@ -173,6 +173,9 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void send(ChannelHandlerContext ctx, Response response, boolean keepAlive) {
         FullHttpResponse message = encode(response);
+        if (request != null) {
+            message = Gzip.ifAccepted(request, message);
+        }
         int length = message.content().readableBytes();
         if (!unread.add(length)) {
             refuse(ctx, 503, "Other clients have not read their long responses yet; try again.");

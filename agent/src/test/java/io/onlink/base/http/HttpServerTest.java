@@ -9,6 +9,7 @@ import io.onlink.Patience;
 import io.onlink.base.thread.InputFaults;
 import io.onlink.base.thread.Uncaught;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,11 +21,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(300)
 class HttpServerTest {
@@ -356,5 +360,27 @@ class HttpServerTest {
         try (RawClient raw = RawClient.unix(unix)) {
             return raw.send(text).readToEnd();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            gzip               | true
+            br, GZIP;q=0.5     | true
+            gzip;q=0.0, br     | false
+            identity           | false
+            """)
+    void longPageIsCompressedOnRequest(String codings, boolean compressed) throws Exception {
+        String filler = "text/plain,".repeat(150) + "*/*";
+        HttpResponse<InputStream> response = client.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + tcp.getPort() + "/metrics"))
+                        .header("Accept", filler)
+                        .header("Accept-Encoding", codings)
+                        .build(),
+                HttpResponse.BodyHandlers.ofInputStream());
+
+        assertThat(response.headers().firstValue("Content-Encoding").isPresent())
+                .isEqualTo(compressed);
+        assertThat(compressed ? new GZIPInputStream(response.body()) : response.body())
+                .hasContent("accept=" + filler);
     }
 }
