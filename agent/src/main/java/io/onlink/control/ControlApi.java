@@ -34,6 +34,7 @@ import io.onlink.host.preflight.HostSetup;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.AgentMetrics;
+import io.onlink.observe.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,6 +105,9 @@ public final class ControlApi implements AutoCloseable {
         this.subsystems = subsystems;
         this.watchdog = watchdog;
         this.problems = new ProblemLog(history);
+        metrics.add(to -> status().causes().stream()
+                .filter(problem -> !problem.isNote())
+                .forEach(error -> to.add(Metric.PROBLEMS, 1, error.code().label())));
         TrafficRates rates = new TrafficRates(() ->
                 subsystems.find(PacketGuard.class).map(PacketGuard::traffic).orElse(Map.of()));
         List<Endpoint> own = List.of(

@@ -22,6 +22,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.report.Roster;
+import io.onlink.feature.report.SilentMembers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,6 +61,7 @@ public final class MeshApi implements Subsystem {
     private final Roster roster;
     private final Supplier<Map<String, String>> settings;
     private final Requests requests;
+    private final SilentMembers silent;
     private boolean joined;
 
     private final Supplier<Set<String>> otherKeys;
@@ -82,6 +84,7 @@ public final class MeshApi implements Subsystem {
         this.roster = roster;
         this.settings = settings;
         this.requests = new Requests(sender, this::page);
+        this.silent = new SilentMembers(roster.name(), System.nanoTime());
     }
 
     /** Returns the HTTP endpoints. They answer with the status 503 as long as {@code api} supplies no instance. */
@@ -131,13 +134,34 @@ public final class MeshApi implements Subsystem {
         requests.listen(messenger);
     }
 
-    /**
-     * Asks other agents whether previously known peers that are now missing from gossip have left the mesh while this
-     * agent was stopped. This method is called after each update of the kernel's routes, but asks only once, as soon as
-     * gossip has delivered the complete member list.
-     */
     @Override
     public void afterPass(PassReport report) {
+        askWhoHasLeft(report);
+        askWhoIsSilent(silent.afterPass(report, System.nanoTime()));
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        silent.describe(to);
+    }
+
+    private void askWhoIsSilent(List<Long> boots) {
+        if (!boots.isEmpty()) {
+            requests.ask(boots, new Question(Page.SILENT, 0))
+                    .ifPresent(answers -> FatalErrors.onResult(
+                            answers,
+                            byBoot -> silent.hear(byBoot.values().stream()
+                                    .filter(answer -> answer.outcome() != Outcome.BUSY)
+                                    .map(answer -> new String(answer.body(), StandardCharsets.UTF_8))
+                                    .toList())));
+        }
+    }
+
+    /**
+     * Asks other agents whether previously known peers that are now missing from gossip have left the mesh while this
+     * agent was stopped. This method asks only once, as soon as gossip has delivered the complete member list.
+     */
+    private void askWhoHasLeft(PassReport report) {
         if (joined || !report.status().viewComplete()) {
             return;
         }
@@ -197,6 +221,7 @@ public final class MeshApi implements Subsystem {
             case STATUS_JSON -> bytes(StatusJson.status(status.get()));
             case VERDICT -> bytes(StatusPage.verdict(status.get()) + "\n");
             case LEFT -> ReportCodec.encodeBoots(roster.left());
+            case SILENT -> bytes(silent.answer());
         };
     }
 

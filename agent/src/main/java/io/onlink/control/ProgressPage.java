@@ -21,10 +21,13 @@ final class ProgressPage {
 
     /** Probes end at the host, so {@code forwards} has to say whether the packets of workloads pass too. It is empty until that is known. */
     static Progress of(NodeStatus status, List<Seed> seeds, Optional<Boolean> forwards) {
-        Set<Code> codes = status.problems().stream()
+        List<Problem> errors = status.problems().stream()
                 .filter(problem -> !problem.isNote())
-                .map(Problem::code)
-                .collect(Collectors.toSet());
+                // Another host's wait for a subnet does not delay this one.
+                .filter(problem ->
+                        problem.code() != Code.NO_SUBNET || problem.subject().isEmpty())
+                .toList();
+        Set<Code> codes = errors.stream().map(Problem::code).collect(Collectors.toSet());
         if (codes.contains(Code.CHOOSING)) {
             return progress(Progress.Stage.WORKING, "choosing a subnet");
         }
@@ -36,9 +39,8 @@ final class ProgressPage {
             }
             return progress(
                     Set.of(Code.STARTING).containsAll(codes) ? Progress.Stage.WORKING : Progress.Stage.WAITING,
-                    status.problems().stream()
-                            .filter(one ->
-                                    one.code() == Code.NO_SUBNET && !one.isNote() && !codes.contains(Code.STARTING))
+                    errors.stream()
+                            .filter(one -> one.code() == Code.NO_SUBNET && !codes.contains(Code.STARTING))
                             .map(Problem::text)
                             .findFirst()
                             .orElse(""));

@@ -17,6 +17,7 @@ import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostChecks;
 import io.onlink.feature.hostcheck.HostWatch;
+import io.onlink.feature.hostcheck.NeighbourCheck;
 import io.onlink.feature.path.PathSettings;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.path.Relaying;
@@ -123,6 +124,7 @@ public interface Platform {
         list.add(paths);
         list.add(relaying);
         list.add(new Workloads(config, links, startup.original(), history));
+        list.add(new NeighbourCheck());
         list.add(new LanReport(config, history));
         list.add(new CarrierReport(carriers, System::nanoTime, history));
         if (startup.host().waitsForUdp(guard.coversCarriers())) {

@@ -92,8 +92,9 @@ public final class Doctor {
             left.forEach(one -> out.println(check(one) + ": " + one));
             if (healthy
                     && left.stream()
-                            .anyMatch(one -> Set.of(Code.NO_SEED, Code.PUBLIC_IP, Code.NO_SUBNET)
-                                    .contains(one.code()))) {
+                            .anyMatch(one -> one.subject().isEmpty()
+                                    && Set.of(Code.NO_SEED, Code.PUBLIC_IP, Code.NO_SUBNET, Code.ISOLATED)
+                                            .contains(one.code()))) {
                 out.println("this host is not connected to the mesh; the note above says why");
             } else if (healthy) {
                 out.println("nothing on this host blocks the mesh");

@@ -7,6 +7,7 @@ import io.onlink.cli.system.Programs;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.names.DnsAnswer;
 import io.onlink.feature.workload.Network;
 import java.nio.file.Files;
 import java.nio.file.Path;

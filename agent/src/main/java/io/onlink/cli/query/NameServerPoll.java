@@ -6,6 +6,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.ServiceNames;
 import io.onlink.base.thread.Worker;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.feature.names.DnsAnswer;
 import io.onlink.feature.services.Listing;
 import java.time.Duration;
 import java.util.Collections;

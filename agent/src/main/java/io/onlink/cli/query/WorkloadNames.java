@@ -4,6 +4,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.ServiceNames;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.feature.names.DnsAnswer;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.Network;
 import java.nio.file.Files;

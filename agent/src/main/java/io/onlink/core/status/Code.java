@@ -37,6 +37,7 @@ public enum Code {
     FIREWALL_FORWARD(Doctor.FAILS, "host", "this host's firewall drops packets between the tunnel and its subnet"),
     FIREWALL_DNS(Doctor.FAILS, "host", "this host's firewall drops DNS or DHCP"),
     CONNTRACK(Doctor.FAILS, "host", "the connection tracking table is almost full"),
+    NEIGHBOURS(Doctor.FAILS, "", "the kernel's neighbour table has overflowed in the last two minutes"),
     NETWORKD(Doctor.FAILS, "", "systemd-networkd manages a link of the mesh"),
     NETWORKMANAGER(Doctor.FAILS, "", "NetworkManager manages a link of the mesh"),
     MTU(Doctor.FAILS, "", "the setting `mtu` is too large for the underlay"),
@@ -74,7 +75,13 @@ public enum Code {
     NO_SEED(Doctor.PASSES, "seeds", "no seed answers", FIREWALL_GOSSIP, RP_FILTER, PUBLIC_IP),
     NO_SUBNET(Doctor.PASSES, "", "this host or a new member cannot choose a subnet yet", NO_SEED),
     CHOOSING(Doctor.PASSES, "", "this host waits for objections to the subnet that it has chosen"),
-    ISOLATED(Doctor.PASSES, "", "no other node is heard, so all routes stay", WRONG_KEY, FIREWALL_GOSSIP, PUBLIC_IP),
+    ISOLATED(
+            Doctor.PASSES,
+            "",
+            "this host hears no other agent, or has lost all its lasting peers",
+            WRONG_KEY,
+            FIREWALL_GOSSIP,
+            PUBLIC_IP),
     STARTING(Doctor.PASSES, "trouble", "the agent is not ready yet", NO_SUBNET, CHOOSING),
     LAN(Doctor.PASSES, "", "a LAN has no link, or gets no route on this host"),
     NO_UDP(
@@ -88,14 +95,20 @@ public enum Code {
     CLAIM(Doctor.PASSES, "", "another host's subnet gets no route"),
     GUARD_DROPS(Doctor.PASSES, "", "a packet guard drops tunnel packets", SOURCE),
     DENIED(Doctor.PASSES, "", "no access rule allows a connection of the last ten minutes"),
-    PEER_SILENT(Doctor.PASSES, "", "a peer's agent does not answer", ISOLATED, FIREWALL_GOSSIP, PUBLIC_IP),
+    PEER_SILENT(Doctor.PASSES, "", "a member's agent does not answer", ISOLATED, FIREWALL_GOSSIP, PUBLIC_IP),
     HOSTS_GONE(Doctor.PASSES, "", "lasting hosts have lost their routes without leaving the mesh"),
     STALE_SEEDS(Doctor.PASSES, "", "no seed in the settings is a member"),
     RETIRED_KEY(Doctor.PASSES, "", "another address uses a retired mesh key"),
     UNCONFIRMED(Doctor.PASSES, "", "a host that joined just after a rotation has not shown the new key yet"),
     TOO_OLD_FOR_NAT(Doctor.PASSES, "", "a member is too old for the hosts behind shared NAT"),
     INDIRECT_ONLY(
-            Doctor.PASSES, "", "a peer is heard only through other hosts", FIREWALL_GOSSIP, RP_FILTER, TOO_OLD_FOR_NAT),
+            Doctor.PASSES,
+            "",
+            "a peer is heard only through other hosts",
+            FIREWALL_GOSSIP,
+            RP_FILTER,
+            NEIGHBOURS,
+            TOO_OLD_FOR_NAT),
     NOT_ENCRYPTED(
             Doctor.PASSES,
             "",
@@ -121,11 +134,12 @@ public enum Code {
             SOURCE,
             RP_FILTER,
             SHADOWED,
+            NEIGHBOURS,
             GUARD_DROPS,
             NOT_ENCRYPTED),
     NOT_IN_EFFECT(
             Doctor.PASSES, "", "a setting asks for a carrier that some peer or family does not use", FIREWALL_INPUT),
-    LOSSY(Doctor.PASSES, "", "many probes are lost", CONNTRACK),
+    LOSSY(Doctor.PASSES, "", "many probes are lost", CONNTRACK, NEIGHBOURS),
     BLACK_HOLE(Doctor.PASSES, "", "large packets are lost without an ICMP error");
 
     /** What an error means for {@code onlink doctor}. It fails if the cause is certainly on this host, and can block the mesh. */

@@ -54,7 +54,8 @@ public record PathStatus(
         return worst.values();
     }
 
-    private int severity() {
+    /** Returns 0 for a path that is ok, 1 for one that is not probed, and more for worse ones. */
+    public int severity() {
         return switch (verdict) {
             case OK -> 0;
             case NOT_PROBED -> 1;

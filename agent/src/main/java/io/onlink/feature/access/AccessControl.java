@@ -40,6 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /** The access rules of a running agent, with their status and metrics. */
 public final class AccessControl implements Subsystem {
+    private static final int DENIAL_SERIES = 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
     private final Config config;
@@ -217,6 +219,13 @@ public final class AccessControl implements Subsystem {
                                 AccessRule::toString,
                                 rule -> count(rule.from(), status.view().peers()))));
         to.set(Metric.ACCESS_DENIED, (double) AccessTable.denied());
+        to.set(
+                Metric.ACCESS_DENIALS,
+                Denial.mostFrequent(
+                        DenialLog.read(),
+                        reconciler.policy(),
+                        Senders.of(status.view().peers()),
+                        DENIAL_SERIES));
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -27,7 +28,7 @@ public record Denial(Flow flow, Optional<NodeName> sender, AccessRule rule) {
                 .sorted(Comparator.comparing(Flow::source).thenComparing(Flow::destination))
                 .toList()) {
             Optional<NodeName> sender = senders.owner(flow.source());
-            if (!policy.decide(flow, sender).passes() && !policy.isSearch(flow)) {
+            if (isDenied(flow, sender, policy)) {
                 byRule.computeIfAbsent(policy.ruleFor(flow, sender), rule -> new Denial(flow, sender, rule));
             }
         }
@@ -37,6 +38,26 @@ public record Denial(Flow flow, Optional<NodeName> sender, AccessRule rule) {
                 .sorted(Comparator.<Denial>comparingLong(one -> counts.getOrDefault(one.rule.from(), 0L))
                         .thenComparing(one -> one.rule.toString()))
                 .toList();
+    }
+
+    /** Returns the packets of the {@code count} missing rules that have denied most of them, by the text of the rule. */
+    static Map<String, Long> mostFrequent(DenialLog log, AccessPolicy policy, Senders senders, int count) {
+        Map<String, Long> byRule = new TreeMap<>();
+        log.packets().forEach((flow, packets) -> {
+            Optional<NodeName> sender = senders.owner(flow.source());
+            if (isDenied(flow, sender, policy)) {
+                byRule.merge(policy.ruleFor(flow, sender).toString(), packets, Long::sum);
+            }
+        });
+        return byRule.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(count)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /** The log still has a flow that a new rule allows. */
+    private static boolean isDenied(Flow flow, Optional<NodeName> sender, AccessPolicy policy) {
+        return !policy.decide(flow, sender).passes() && !policy.isSearch(flow);
     }
 
     /** The command that adds the rule. Such a rule has no character that a shell would change. */

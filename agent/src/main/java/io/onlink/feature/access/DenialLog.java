@@ -17,19 +17,32 @@ import io.onlink.linux.nft.NftSet;
 import io.onlink.linux.nft.NftUapi;
 import io.onlink.linux.nft.OwnedTable;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The flows that no rule has allowed within the last ten minutes. The kernel keeps them in sets of the table {@code inet onlink-access}.
  *
+ * @param packets the number of packets of each flow, since it has entered the log
  * @param full whether further flows may be missing
  */
-public record DenialLog(List<Flow> flows, boolean full) {
+public record DenialLog(Map<Flow, Long> packets, boolean full) {
+    /** Creates a log in which each flow has one packet. */
+    public DenialLog(List<Flow> flows, boolean full) {
+        this(flows.stream().collect(Collectors.toMap(flow -> flow, flow -> 1L, Long::sum)), full);
+    }
+
+    /** Returns the flows in no order. */
+    public List<Flow> flows() {
+        return List.copyOf(packets.keySet());
+    }
+
     /** The sets of the log. Only TCP and UDP have ports. */
     enum Part {
         PORTS4(Family.IPV4, true, NftSet.Key.FLOW4_AND_PORT),
@@ -90,15 +103,16 @@ public record DenialLog(List<Flow> flows, boolean full) {
     public static DenialLog read() throws KernelException {
         try (NetlinkConnection connection = OwnedTable.connect()) {
             NftReader reader = AccessTable.reader(connection);
-            List<Flow> flows = new ArrayList<>();
+            Map<Flow, Long> flows = new HashMap<>();
             boolean full = false;
             for (Part part : Part.values()) {
                 List<NftElement> elements = reader.elements(part.set().name());
                 full |= elements.size() >= NftSet.MAX_DYNAMIC;
-                elements.forEach(element -> flows.add(part.flow(element)));
+                elements.forEach(element -> flows.merge(part.flow(element), Math.max(1, element.packets()), Long::sum));
             }
             // No service has the port 0, and no rule can name it.
-            flows.removeIf(flow -> flow.port().hasNumbers() && flow.port().first() == 0);
+            flows.keySet()
+                    .removeIf(flow -> flow.port().hasNumbers() && flow.port().first() == 0);
             return new DenialLog(flows, full);
         }
     }

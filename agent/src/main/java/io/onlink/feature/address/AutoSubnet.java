@@ -5,6 +5,8 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.Membership;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Status;
 import io.onlink.core.loop.SubnetSearch;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
@@ -22,6 +24,9 @@ import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +50,7 @@ public final class AutoSubnet implements Subsystem {
 
     private volatile @Nullable SubnetSearch search;
     private volatile List<Prefix> chosen = List.of();
+    private volatile Status status = Status.STARTING;
 
     /**
      * Reads what this host has.
@@ -161,6 +167,27 @@ public final class AutoSubnet implements Subsystem {
                 to.problem(Code.STARTING.error("starting"));
             }
         }
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        status = report.status();
+    }
+
+    /** Exports how many more hosts like this one can join. A reserved subnet is free, because a new host may take it. */
+    @Override
+    public void measure(Readings to) {
+        Status now = status;
+        if (!now.viewComplete()) {
+            return;
+        }
+        // The grant of a group has a pool. That of a single host has only its subnet, which is a part of the overlay.
+        SubnetPool shared = pool.size() > 1 ? pool : new SubnetPool(config.overlay(), pool.lengths(), List.of());
+        List<Prefix> used = new ArrayList<>(chosen);
+        now.view().peers().forEach(peer -> used.addAll(peer.subnets()));
+        String range = Prefix.joined(shared.family().among(shared.ranges()));
+        to.set(Metric.POOL_SIZE, (double) shared.size(), "subnets", range);
+        to.set(Metric.POOL_FREE, (double) shared.free(used), "subnets", range);
     }
 
     /** Empty where a person must choose: IPv6 subnets follow from the size of the IPv4 overlay, and a grant has prefixes of its own. */

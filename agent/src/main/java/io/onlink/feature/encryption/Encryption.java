@@ -377,7 +377,8 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
 
     static void measure(NodeName peer, PairStatus pair, Readings to) {
         to.add(Metric.ENCRYPTION_PEERS, 1, pair.kind().label());
-        if (to.perPeer() && pair.kind() != Kind.OFF) {
+        if (pair.kind() != Kind.OFF
+                && to.shows(peer.text(), pair.kind().isProblem() || pair.kind() == Kind.NEGOTIATING)) {
             to.set(Metric.PEER_ENCRYPTION, 1, peer.text(), pair.kind().label());
         }
         if (to.perPeer() && pair.kind() == Kind.ENCRYPTED) {

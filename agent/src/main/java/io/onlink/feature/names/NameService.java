@@ -19,6 +19,7 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
+import io.onlink.observe.metrics.Readings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -62,6 +63,7 @@ public final class NameService implements Subsystem {
     private final Supplier<String> services;
     private final ProblemLog problems;
     private final AtomicReference<@Nullable ReconcileResult> news = new AtomicReference<>();
+    private final LookupCheck lookups = new LookupCheck();
     private volatile @Nullable ResolverFiles wanted;
 
     // Used only by the job's thread.
@@ -126,10 +128,14 @@ public final class NameService implements Subsystem {
             // In a busy mesh, each check may find new instances. That is no sign of a fault.
             boolean copied = hasInstances || instancesAreNew;
             instancesAreNew = false;
-            problems.update(
-                    request.isLate(!config.dns() || (applied && copied && isListening()))
-                            ? List.of(ResolverHost.portLeft().orElse(NOT_RUNNING))
-                            : List.of());
+            boolean listens = config.dns() && isListening();
+            // Without the socket, the query could follow the default route.
+            lookups.run(() -> listens && answers());
+            if (request.isLate(!config.dns() || (applied && copied && listens))) {
+                problems.update(List.of(ResolverHost.portLeft().orElse(NOT_RUNNING)));
+            } else {
+                problems.update(listens ? lookups.problem().stream().toList() : List.of());
+            }
         } catch (KernelException e) {
             problems.update(List.of(Code.DNS.error("cannot keep the name server from the underlay: " + e.text())));
         } catch (IOException e) {
@@ -158,6 +164,10 @@ public final class NameService implements Subsystem {
                     result.dump().gateways());
         }
         ResolverTable.ensure(config, Family.IPV4.among(self.subnets()).get(0).tunnelAddress(), bridges);
+    }
+
+    private boolean answers() {
+        return DnsAnswer.ask(Network.RESOLVER.toString(), "onlink", 1).isAnswer();
     }
 
     private static boolean isListening() throws IOException {
@@ -192,6 +202,13 @@ public final class NameService implements Subsystem {
                         .note("DNS leaves out " + Problem.some(names)
                                 + ", because the end of such a name is the name of another host")
                         .advise("rename one of the two hosts")));
+    }
+
+    @Override
+    public void measure(Readings to) {
+        if (config.dns()) {
+            lookups.measure(to);
+        }
     }
 
     @Override

@@ -7,6 +7,9 @@ import io.onlink.observe.metrics.Readings;
 
 /** The metrics of probes and paths. */
 public final class PathMetrics {
+    /** The alert OnlinkPathLossy begins above this share of lost probes. */
+    private static final double NOTABLE_LOSS = 0.2;
+
     private PathMetrics() {}
 
     public static void measure(Prober.Counts counts, Readings to) {
@@ -18,10 +21,10 @@ public final class PathMetrics {
     /** Unknown values have no series. */
     public static void measure(PathStatus path, Readings to) {
         to.add(Metric.PATHS, 1, path.verdict().label());
-        if (!to.perPeer()) {
+        String peer = path.peer().text();
+        if (!to.shows(peer, path.severity() > 1 || path.loss() > NOTABLE_LOSS)) {
             return;
         }
-        String peer = path.peer().text();
         if (path.up() || path.down()) {
             to.set(Metric.PEER_UP, path.up() ? 1 : 0, peer);
         }

@@ -42,6 +42,7 @@ import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -267,7 +268,8 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
                         .map(probes -> probes.prober().counts())
                         .toList())
                 .forEach(counts -> PathMetrics.measure(counts, to));
-        PathStatus.worstOfEachPeer(thread.read(paths -> paths.statuses(System.nanoTime())))
+        PathStatus.worstOfEachPeer(thread.read(paths -> paths.statuses(System.nanoTime()))).stream()
+                .sorted(Comparator.comparingInt(PathStatus::severity).reversed())
                 .forEach(path -> PathMetrics.measure(path, to));
     }
 

@@ -159,9 +159,10 @@ public final class Relaying implements Subsystem {
         to.set(Metric.RELAY_PAIRS, state.pairs());
         to.set(Metric.RELAY_REFUSED, (double) state.refused());
         to.set(Metric.RELAYED_PEERS, relayed.size());
-        if (to.perPeer()) {
-            relayed.forEach((peer, hop) ->
-                    hop.way().relay().ifPresent(via -> to.set(Metric.PEER_RELAY, 1, peer.text(), via.text())));
-        }
+        relayed.forEach((peer, hop) -> {
+            if (to.shows(peer.text(), true)) {
+                hop.way().relay().ifPresent(via -> to.set(Metric.PEER_RELAY, 1, peer.text(), via.text()));
+            }
+        });
     }
 }

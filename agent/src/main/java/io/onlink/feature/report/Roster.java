@@ -9,11 +9,11 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
-import io.onlink.core.status.Code;
 import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +39,9 @@ public final class Roster implements Subsystem {
 
     private static final int MAX_NETWORKS = 16;
 
+    /** The metrics name at most this many missing hosts of each kind, because every agent exports them. */
+    private static final int MAX_SERIES = 64;
+
     private final Advertisement claim;
     private final MemberStatus self;
     private final HostRegister register;
@@ -46,6 +49,7 @@ public final class Roster implements Subsystem {
     private final BooleanSupplier signsHere;
     private final boolean namesGone;
     private volatile Known known;
+    private volatile MissingHosts missing = MissingHosts.NONE;
 
     /**
      * This record has the mesh's state after a route reconciliation. It refers to the lists that the reconciliation has
@@ -83,34 +87,24 @@ public final class Roster implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         known = new Known(report.news(), report.status(), register.dead());
+        missing = missing.after(report, System.nanoTime());
     }
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        Known now = known;
-        List<NodeName> waiting = now.news.known().stream()
-                .filter(node -> node.subnets().isEmpty()
-                        && node.reservations().wanted().isEmpty()
-                        && !now.status.silent().containsKey(node.name()))
-                .map(Advertisement::name)
-                .sorted()
-                .toList();
-        if (!waiting.isEmpty()) {
-            to.problem(Code.NO_SUBNET
-                    .note("no subnet is chosen yet on " + Problem.some(waiting))
-                    .about(waiting.get(0))
-                    .advise("'onlink status' there says why"));
-        }
         List<NodeName> gone = gone();
-        if (isComplete() && !gone.isEmpty()) {
-            Problem note = Code.HOSTS_GONE.note(
-                    Problem.some(gone) + (gone.size() == 1 ? " is" : " are") + " gone without leaving the mesh");
-            String purpose = gone.size() == 1 ? "if it is gone for good" : "if they are gone for good";
-            to.problem(
-                    hasAuthority && !signsHere.getAsBoolean()
-                            ? note.advise(purpose + ", run 'onlink forget' on the authority's host")
-                            : note.run(purpose, "onlink forget"));
+        boolean forgetsHere = gone.isEmpty() || !hasAuthority || signsHere.getAsBoolean();
+        missing.problems(gone, forgetsHere, System.nanoTime()).forEach(to::problem);
+    }
+
+    @Override
+    public void measure(Readings to) {
+        if (isComplete()) {
+            gone().stream().limit(MAX_SERIES).forEach(host -> to.set(Metric.HOST_GONE, 1, host.text()));
         }
+        missing.withoutSubnet(System.nanoTime()).stream()
+                .limit(MAX_SERIES)
+                .forEach(host -> to.set(Metric.HOST_WITHOUT_SUBNET, 1, host.text()));
     }
 
     /**
@@ -199,6 +193,11 @@ public final class Roster implements Subsystem {
                 .filter(node -> !node.publicGossipIp().equals(node.nodeIp()))
                 .collect(Collectors.toMap(
                         Advertisement::nodeIp, Advertisement::publicGossipIp, (first, second) -> first));
+    }
+
+    /** Returns this host's name. */
+    public NodeName name() {
+        return self.name();
     }
 
     /** Returns whether this host has learned all members of the mesh, so that {@link #members} is complete. */

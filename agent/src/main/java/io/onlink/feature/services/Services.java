@@ -25,6 +25,7 @@ public final class Services implements Subsystem {
     private final Config config;
     private final List<Prefix> subnets;
     private final LocalServices local;
+    private final LostServices lost = new LostServices();
     private volatile ServiceDirectory directory;
 
     /** The arguments are those of {@link LocalServices}. */
@@ -54,6 +55,7 @@ public final class Services implements Subsystem {
     void follow(ServiceDirectory mesh, long now) {
         directory = mesh;
         local.follow(mesh, now);
+        lost.follow(listings(), now);
     }
 
     /** Returns this host's name. */
@@ -108,6 +110,7 @@ public final class Services implements Subsystem {
                 listings().stream()
                         .filter(one -> one.host().text().equals(config.nodeName()))
                         .collect(Collectors.toMap(Listing::service, one -> one.isOk() ? 1 : 0, Integer::sum)));
+        lost.lastHosts().forEach((service, host) -> to.set(Metric.SERVICE_LOST, 1, service, host.text()));
     }
 
     @Override

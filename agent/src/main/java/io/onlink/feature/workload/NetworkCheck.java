@@ -8,6 +8,8 @@ import io.onlink.core.status.Problem;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.BridgePort;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -119,12 +121,17 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .toList();
     }
 
-    /** Addresses in the overlay that are not this node's: containers keep theirs when the node gets another subnet. */
+    /** Containers keep their addresses when this host gets another subnet, or the mesh gets another overlay. */
     private Stream<Problem> wrongAddresses() {
         List<String> wrong = new ArrayList<>();
         for (BridgePort port : ports) {
+            // A container may have further addresses, and another program may use the bridge for its own network.
+            boolean stranded = port.addresses().stream()
+                    .noneMatch(address -> contains(network.subnets(), address)
+                            || otherNetworksOfBridge().anyMatch(other -> other.contains(address)));
             port.addresses().stream()
-                    .filter(address -> contains(network.overlay(), address) && !contains(network.subnets(), address))
+                    .filter(address ->
+                            (stranded || contains(network.overlay(), address)) && !contains(network.subnets(), address))
                     .forEach(address -> wrong.add(address + " at " + port.name()));
         }
         return named(wrong)
@@ -144,6 +151,18 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                                         "no container has " + names + ": delete these files in " + CniFiles.RESERVED)
                                 .findFirst()
                                 .orElse("stop some, or give this node a larger subnet")));
+    }
+
+    /** Exports the size and the free addresses of each range that is small enough to become full. */
+    void measure(Readings to) {
+        for (Prefix pool : network.bridge().isEmpty() ? List.<Prefix>of() : network.pools()) {
+            // With DHCP, containers have only the lower half, which has no broadcast address.
+            Prefix range = network.forContainers(pool).orElse(pool);
+            size(range).map(size -> range.equals(pool) ? size : size + 1).ifPresent(size -> {
+                to.set(Metric.POOL_SIZE, size, "addresses", range.toString());
+                to.set(Metric.POOL_FREE, (double) Math.max(0, size - used(range)), "addresses", range.toString());
+            });
+        }
     }
 
     private Stream<Problem> largeMtus() {

@@ -16,6 +16,7 @@ import io.onlink.linux.model.Change;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
+import io.onlink.observe.metrics.Readings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -57,6 +58,7 @@ public final class Workloads implements Subsystem {
 
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
+    private volatile @Nullable NetworkCheck bridge;
 
     /** Used only by the job's thread. */
     private long nextCheck;
@@ -134,7 +136,7 @@ public final class Workloads implements Subsystem {
                 || !before.conflict().equals(next.conflict())
                 || System.nanoTime() - nextCheck >= 0) {
             nextCheck = System.nanoTime() + CHECK_NANOS;
-            problems.update(next.check(bridge -> {}));
+            problems.update(next.check(found -> bridge = found));
         }
         page = next;
         job.runWithin(REPAIR);
@@ -151,6 +153,14 @@ public final class Workloads implements Subsystem {
         to.readyIf(now == null ? !config.masquerade() && config.cni().isEmpty() : now.ready());
         if (now != null) {
             now.describe(to, problems.current());
+        }
+    }
+
+    @Override
+    public void measure(Readings to) {
+        NetworkCheck last = bridge;
+        if (last != null) {
+            last.measure(to);
         }
     }
 

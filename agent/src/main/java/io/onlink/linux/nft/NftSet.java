@@ -106,16 +106,18 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
         }
         switch (kind) {
             case CHAINS -> message.be32(NftUapi.NFTA_SET_DATA_TYPE, NftUapi.NFT_DATA_VERDICT);
-            case COUNTERS -> message.nest(NftUapi.NFTA_SET_EXPR, e -> e.text(NftUapi.NFTA_EXPR_NAME, "counter"));
             case RECENT, LOG -> {
                 byte[] timeout = ByteBuffer.allocate(Long.BYTES)
                         .putLong((kind == Kind.LOG ? LOG_TIMEOUT : TIMEOUT).toMillis())
                         .array();
                 message.bytes(NftUapi.NFTA_SET_TIMEOUT, timeout);
             }
-            case PLAIN, PREFIXES -> {
+            case PLAIN, PREFIXES, COUNTERS -> {
                 // No further attributes.
             }
+        }
+        if (kind == Kind.COUNTERS || kind == Kind.LOG) {
+            message.nest(NftUapi.NFTA_SET_EXPR, e -> e.text(NftUapi.NFTA_EXPR_NAME, "counter"));
         }
     }
 
@@ -147,6 +149,7 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
     boolean matches(AttributeReader attributes) throws NetlinkException {
         return attributes.findBe32(NftUapi.NFTA_SET_FLAGS, kind.flags) == kind.flags
                 && attributes.findBe32(NftUapi.NFTA_SET_KEY_LEN, key.bytes) == key.bytes
-                && attributes.find(NftUapi.NFTA_SET_EXPR) == (kind == Kind.COUNTERS);
+                // A log without counters, as 0.6.0 writes it, is no reason to write the table again.
+                && (kind == Kind.LOG || attributes.find(NftUapi.NFTA_SET_EXPR) == (kind == Kind.COUNTERS));
     }
 }

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class AgentMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(AgentMetrics.class);
 
+    /** Above the limit of peers, each source may export this many peers with a fault. */
+    private static final int WORST_PEERS = 10;
+
     private final Durations passes = new Durations(Metric.RECONCILE_DURATION, .001, .005, .025, .1, .5, 2);
     private final Durations convergence = new Durations(Metric.CONVERGENCE, .01, .05, .1, .25, .5, 1, 2.5, 5, 10);
     private final Durations roundTrips =
@@ -33,8 +36,8 @@ public final class AgentMetrics {
      * Series with fixed labels are 0 until a source sets them.
      *
      * @param revision commit of this build
-     * @param peerLimit with more peers than this, no peer has its own series. A mesh of n nodes has n(n-1) series of each
-     *     such metric, which can overload Prometheus
+     * @param peerLimit with more peers than this, only the worst peers have series. A mesh of n nodes has n(n-1)
+     *     series of each such metric, which can overload Prometheus
      */
     public AgentMetrics(String version, String revision, int peerLimit) {
         this.peerLimit = peerLimit;
@@ -77,9 +80,10 @@ public final class AgentMetrics {
     public synchronized String scrape(String acceptHeader) {
         List<Peer> now = peers;
         boolean limited = now.size() > peerLimit;
-        Readings all = new Readings(limited ? List.of() : now);
+        int maxWorst = limited ? Math.min(WORST_PEERS, peerLimit) : 0;
+        Readings all = new Readings(limited ? List.of() : now, 0);
         all.set(Metric.PEER_SERIES_LIMITED, limited ? 1 : 0);
-        readers.forEach(reader -> all.setAll(reader.read(all.peers())));
+        readers.forEach(reader -> all.setAll(reader.read(all.peers(), maxWorst)));
         all.dropOtherPeers();
         return exposition().page(all, acceptHeader);
     }
@@ -106,8 +110,8 @@ public final class AgentMetrics {
             this.source = source;
         }
 
-        Readings read(List<Peer> peers) {
-            Readings now = new Readings(peers);
+        Readings read(List<Peer> peers, int maxWorst) {
+            Readings now = new Readings(peers, maxWorst);
             try {
                 source.measure(now);
                 failing = false;

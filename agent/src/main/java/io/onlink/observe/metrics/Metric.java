@@ -25,6 +25,33 @@ public enum Metric {
             Label.open("node"),
             Label.open("node_ip"),
             Label.open("subnet")),
+    PROBLEMS(
+            Type.GAUGE,
+            "onlink_problems",
+            "Errors that 'onlink status' shows, by their code; no series without one",
+            Label.open("code")),
+    HOST_GONE(
+            Type.GAUGE,
+            "onlink_host_gone",
+            "1 for each lasting host that has lost its routes without leaving, up to 64",
+            Label.open("node")),
+    HOST_WITHOUT_SUBNET(
+            Type.GAUGE,
+            "onlink_host_without_subnet",
+            "1 for each new host that finds no subnet, up to 64",
+            Label.open("node")),
+    POOL_SIZE(
+            Type.GAUGE,
+            "onlink_pool_size",
+            "Size of a range: subnets for hosts with subnet auto, or addresses for workloads",
+            Label.open("kind"),
+            Label.open("range")),
+    POOL_FREE(
+            Type.GAUGE,
+            "onlink_pool_free",
+            "Free subnets or addresses in that range",
+            Label.open("kind"),
+            Label.open("range")),
     MEMBERS(
             Type.GAUGE,
             "onlink_members",
@@ -290,6 +317,11 @@ public enum Metric {
             Type.COUNTER,
             "onlink_access_denied_packets_total",
             "Packets that no access rule allows; they are dropped only in the mode enforce"),
+    ACCESS_DENIALS(
+            Type.GAUGE,
+            "onlink_access_denials",
+            "Denied packets of the flows seen in the last ten minutes, by the rule that would allow them; the top ten",
+            Label.open("rule")),
     ACCESS_RULE_HOSTS(
             Type.GAUGE,
             "onlink_access_rule_hosts",
@@ -304,6 +336,17 @@ public enum Metric {
             "onlink_service_instances",
             "Instances on this host to which the name of a service leads",
             Label.open("name")),
+    SERVICE_LOST(
+            Type.GAUGE,
+            "onlink_service_lost",
+            "1 for an hour after a service has lost its last instance without a drain, with that instance's host; up to 32",
+            Label.open("name"),
+            Label.open("node")),
+    DNS_LOOKUPS(
+            Type.COUNTER,
+            "onlink_dns_lookups_total",
+            "Test lookups at this host's name server, one after each scrape: ok or error",
+            Label.open("result")),
     PEER_RECEIVE_BYTES(
             Type.COUNTER,
             "onlink_peer_receive_bytes_total",
@@ -321,7 +364,7 @@ public enum Metric {
     PEER_SERIES_LIMITED(
             Type.GAUGE,
             "onlink_peer_series_limited",
-            "1 if there are more peers than metrics-peer-series, so that no peer has its own series, else 0"),
+            "1 if there are more peers than metrics-peer-series, so that only the worst peers have series, else 0"),
     GOSSIP_DATAGRAMS(Type.COUNTER, "onlink_gossip_datagrams_total", "Gossip datagrams", Label.direction()),
     GOSSIP_BYTES(
             Type.COUNTER,

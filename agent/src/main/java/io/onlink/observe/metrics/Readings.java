@@ -3,6 +3,7 @@ package io.onlink.observe.metrics;
 import io.onlink.core.mesh.Peer;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,14 +18,18 @@ import java.util.stream.Collectors;
 public final class Readings {
     private final Map<Metric, Map<List<String>, Double>> values = new EnumMap<>(Metric.class);
     private final List<Peer> peers;
+    private final int maxWorst;
+    private final Set<String> worst = new HashSet<>();
 
     /** For a source that keeps its own totals. */
     public Readings() {
-        this(List.of());
+        this(List.of(), 0);
     }
 
-    Readings(List<Peer> peers) {
+    /** {@code maxWorst} is the number of further peers that get series because they have a fault. */
+    Readings(List<Peer> peers, int maxWorst) {
         this.peers = peers;
+        this.maxWorst = maxWorst;
     }
 
     /** The peers that get series of their own: none above {@code metrics-peer-series}. Other nodes' series are dropped. */
@@ -35,6 +40,17 @@ public final class Readings {
     /** Whether any peer gets series of its own. If not, a source can skip reading them. */
     public boolean perPeer() {
         return !peers.isEmpty();
+    }
+
+    /**
+     * Returns whether this peer gets series of its own. Above {@code metrics-peer-series}, only the first few peers
+     * with a fault do, so ask for the worst one first.
+     */
+    public boolean shows(String peer, boolean hasFault) {
+        if (hasFault && worst.size() < maxWorst) {
+            worst.add(peer);
+        }
+        return perPeer() || worst.contains(peer);
     }
 
     public void set(Metric metric, double value, String... labelValues) {
@@ -55,6 +71,7 @@ public final class Readings {
     /** Sets every series that the other has. */
     public void setAll(Readings other) {
         other.values.forEach((metric, series) -> series(metric).putAll(series));
+        worst.addAll(other.worst);
     }
 
     /** Takes the metrics that were not written here from an earlier scrape. */
@@ -66,7 +83,7 @@ public final class Readings {
         Set<String> names = peers.stream().map(peer -> peer.name().text()).collect(Collectors.toSet());
         values.forEach((metric, series) -> {
             if (metric.labels().contains(Label.peer())) {
-                series.keySet().removeIf(labels -> !names.contains(labels.get(0)));
+                series.keySet().removeIf(labels -> !names.contains(labels.get(0)) && !worst.contains(labels.get(0)));
             }
         });
     }

@@ -154,4 +154,24 @@ class AccessControlTest {
             }
         });
     }
+
+    @Test
+    void tenMostFrequentDenialsAreExported() throws Exception {
+        Namespace.inside(() -> {
+            try (AccessControl access = started(Statuses.history());
+                    Outside outside = new Outside("mesh0")) {
+                pass(access.protection(List::of), plan(PEERS));
+                report(access, true);
+                for (int port = 9000; port < 9014; port++) {
+                    assertThat(outside.passes("10.42.5.2 10.42.1.2 udp/" + Math.min(port, 9011)))
+                            .isFalse();
+                }
+
+                assertThat(Scrapes.lines(access))
+                        .filteredOn(line -> line.startsWith("onlink_access_denials"))
+                        .hasSize(10)
+                        .anyMatch(line -> line.matches(".*guest:udp/9011.* 3.0"));
+            }
+        });
+    }
 }

@@ -16,6 +16,7 @@ import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Registers;
 import io.onlink.core.status.Problem;
+import io.onlink.observe.metrics.Scrapes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -135,9 +136,13 @@ class RosterTest {
         roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, true, () -> signsHere, true);
         loseB(Departure.Cause.NO_ANSWER);
         Status complete = new Status(true, true, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
-        roster.afterPass(Reports.of("event", 1, null, complete, new PassReport.Members(1, 0, 0, 0), false, List.of()));
+        roster.afterPass(Reports.of(
+                complete,
+                new PassReport.News(
+                        Claims.of(C), Claims.of(C), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
 
         assertThat(Statuses.of(roster).problems()).map(Problem::fix).contains(advice);
+        assertThat(Scrapes.lines(roster)).contains("onlink_host_gone{node=\"b\"} 1.0");
     }
 
     @Test

@@ -289,4 +289,40 @@ class ServicesTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("service");
     }
+
+    private List<String> lost() {
+        return Scrapes.lines(services).stream()
+                .filter(line -> line.startsWith("onlink_service_lost"))
+                .toList();
+    }
+
+    @Test
+    void lastInstanceIsLostUnlessItWasDrained() throws ConfigException {
+        start("service=none");
+        hear(Map.of(), "ops db 10.42.4.2", "web-1 db 10.42.2.2");
+        hear(Map.of(), "web-1 db 10.42.2.2");
+        assertThat(lost()).isEmpty();
+        hear(Map.of());
+        assertThat(lost()).containsExactly("onlink_service_lost{name=\"db\",node=\"web-1\"} 1.0");
+        hear(Map.of(), "ops db 10.42.4.2");
+        assertThat(lost()).isEmpty();
+
+        role = Instance.Role.DRAINED;
+        hear(Map.of(), "ops db 10.42.4.2");
+        hear(Map.of());
+        assertThat(lost()).isEmpty();
+    }
+
+    @Test
+    void lossEndsAfterAnHour() {
+        LostServices losses = new LostServices();
+        Instance db = new Instance("db", List.of(Ip.parse("10.42.4.2")));
+        losses.follow(List.of(Listing.of(db, new NodeName("ops"))), 0);
+        losses.follow(List.of(), SECOND);
+
+        losses.follow(List.of(), 3600 * SECOND);
+        assertThat(losses.lastHosts()).containsOnlyKeys("db");
+        losses.follow(List.of(), 3601 * SECOND);
+        assertThat(losses.lastHosts()).isEmpty();
+    }
 }

@@ -8,6 +8,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.status.Problem;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.BridgePort;
+import io.onlink.observe.metrics.Scrapes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -107,5 +108,23 @@ class NetworkCheckTest {
                 .isEmpty();
         assertThat(NetworkCheck.subnetInUse(NETWORK, link("tunl0", "10.42.1.0", 32)))
                 .isEmpty();
+    }
+
+    @Test
+    void containerInAFormerOverlayIsReported() {
+        assertThat(onlyProblem(withContainer(NETWORK, 1446, "10.99.7.2")))
+                .startsWith("peers cannot reach")
+                .contains("10.99.7.2 at veth1");
+        assertThat(withContainer(NETWORK, 1446, "10.42.1.2", "10.99.7.2").problems())
+                .isEmpty();
+    }
+
+    @Test
+    void freeAddressesAreExported() {
+        assertThat(Scrapes.lines(withContainer(NETWORK, 1446, "10.42.1.2", "fd42:1::2")::measure))
+                .filteredOn(line -> line.startsWith("onlink_pool_"))
+                .containsExactly(
+                        "onlink_pool_free{kind=\"addresses\",range=\"10.42.1.0/24\"} 252.0",
+                        "onlink_pool_size{kind=\"addresses\",range=\"10.42.1.0/24\"} 253.0");
     }
 }

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PerPeerTest {
     private static AgentMetrics metrics(int limit) {
@@ -77,5 +79,23 @@ class PerPeerTest {
         assertThat(shown(metrics, "b", "c")).hasSize(3);
         assertThat(shown(metrics, "b"))
                 .containsExactly("onlink_peer_series_limited 0.0", "onlink_peer_up{peer=\"b\"} 1.0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"128, 10", "0, 0"})
+    void aboveTheLimitTheWorstPeersKeepTheirSeries(int limit, int expected) {
+        AgentMetrics metrics = metrics(limit);
+        metrics.add(to -> {
+            for (int i = 0; i < 500; i++) {
+                if (to.shows("p" + i, i >= 480)) {
+                    to.set(Metric.PEER_UP, 0, "p" + i);
+                }
+            }
+        });
+
+        assertThat(shown(metrics, peers(500)))
+                .filteredOn(line -> line.startsWith("onlink_peer_up"))
+                .hasSize(expected)
+                .allMatch(line -> line.contains("p48"));
     }
 }

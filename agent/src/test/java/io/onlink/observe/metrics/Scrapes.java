@@ -51,6 +51,15 @@ public final class Scrapes {
             to.set(Metric.SERVICE_INSTANCES, 0, "db");
             to.set(Metric.GOSSIP_KEY_INFO, 1, "0", "3eb1bd43");
             to.set(Metric.PROBE_UP, 0);
+            to.set(Metric.PROBLEMS, 1, "dns");
+            to.set(Metric.HOST_GONE, 1, "c");
+            to.set(Metric.HOST_WITHOUT_SUBNET, 1, "d");
+            to.set(Metric.POOL_SIZE, 256, "subnets", "10.42.0.0/16");
+            to.set(Metric.POOL_FREE, 254, "subnets", "10.42.0.0/16");
+            to.set(Metric.ACCESS_DENIALS, 1, "b:tcp/22");
+            to.set(Metric.SERVICE_LOST, 1, "web", "c");
+            to.set(Metric.DNS_LOOKUPS, 0, "ok");
+            to.set(Metric.DNS_LOOKUPS, 0, "error");
             for (Metric metric : Metric.values()) {
                 if (metric.labels().contains(Label.peer())) {
                     to.set(

@@ -6,8 +6,10 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
 import io.onlink.core.mesh.NodeName;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The subnets among which a node with {@code subnet: auto} chooses.
@@ -75,8 +77,26 @@ public record SubnetPool(List<Prefix> ranges, PrefixLengths lengths, List<Prefix
         return subnets(chosen).stream().allMatch(subnet -> used.stream().noneMatch(subnet::overlaps));
     }
 
-    long size() {
+    /** Returns the number of subnets in the ranges of the {@link #family}. */
+    public long size() {
         return FreeSubnet.count(family().among(ranges), length());
+    }
+
+    /** Returns how many of those subnets overlap none of these prefixes, which must not overlap each other. */
+    public long free(Collection<Prefix> used) {
+        Set<Prefix> whole = new HashSet<>();
+        for (Prefix prefix : used) {
+            for (Prefix range : family().among(ranges)) {
+                if (range.overlaps(prefix)) {
+                    // A small prefix uses a whole subnet, and a large one no more than the range.
+                    whole.add(
+                            range.contains(prefix)
+                                    ? Prefix.of(prefix.base(), Math.min(prefix.length(), length()))
+                                    : range);
+                }
+            }
+        }
+        return Math.max(0, size() - FreeSubnet.count(List.copyOf(whole), length()));
     }
 
     /** A value of the setting {@code subnet} that gives more subnets, for messages. */

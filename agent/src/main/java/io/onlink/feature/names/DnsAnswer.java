@@ -1,4 +1,4 @@
-package io.onlink.cli.query;
+package io.onlink.feature.names;
 
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
@@ -24,11 +24,12 @@ import java.util.List;
  *
  * @param code the response code, or -1 without a valid answer
  */
-record DnsAnswer(int code, List<Ip> addresses) {
+public record DnsAnswer(int code, List<Ip> addresses) {
     /** dnsmasq takes a query for a retry only after two seconds, and then asks its next server. */
     private static final int WAIT_MILLIS = 3000;
 
-    static final int NO_ERROR = 0;
+    /** This response code means success. */
+    public static final int NO_ERROR = 0;
 
     private static final int NAME_ERROR = 3;
     private static final int TRUNCATED = 2;
@@ -37,7 +38,7 @@ record DnsAnswer(int code, List<Ip> addresses) {
     private static final int MAX_BYTES = 512;
 
     /** The empty name is the root. */
-    static DnsAnswer ask(String server, String name, int tries) {
+    public static DnsAnswer ask(String server, String name, int tries) {
         ByteBuffer message = ByteBuffer.allocate(MAX_BYTES).put(HexFormat.of().parseHex("511401000001000000000000"));
         for (String label : name.isEmpty() ? new String[0] : name.split("\\.", -1)) {
             message.put((byte) label.length()).put(label.getBytes(StandardCharsets.US_ASCII));
@@ -78,7 +79,7 @@ record DnsAnswer(int code, List<Ip> addresses) {
     }
 
     /** Returns whether the server has said which addresses the name has, or that the name does not exist. */
-    boolean isAnswer() {
+    public boolean isAnswer() {
         return code == NO_ERROR || code == NAME_ERROR;
     }
 
