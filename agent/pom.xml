@@ -267,6 +267,7 @@
         <includes>
           <include>compose.yaml</include>
           <include>prometheus.yml</include>
+          <include>alertmanager.*</include>
           <include>alerts/*.rules.yml</include>
           <include>dashboards/*</include>
           <include>provisioning/**</include>

@@ -26,6 +26,11 @@ services:
       GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"
       # Without this, a new container downloads plugins, whose versions the tag does not pin.
       GF_PLUGINS_PREINSTALL_DISABLED: "true"
+      # Grafana sends no usage reports, and asks its maker for neither updates nor news.
+      GF_ANALYTICS_REPORTING_ENABLED: "false"
+      GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
+      GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: "false"
+      GF_NEWS_NEWS_FEED_ENABLED: "false"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/onlink/onlink-mesh.json
     network_mode: host
     volumes:

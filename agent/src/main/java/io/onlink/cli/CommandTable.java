@@ -262,7 +262,12 @@ final class CommandTable {
                 new Command("report", SEE, PLACE, ReportCommand::run, """
                         Print what a bug report needs. Needs no running agent, and contains no key.
                         $ onlink report > report.txt"""),
-                new Command("monitoring", SEE, with(PLACE, Options.OUTPUT, Options.YES), MonitoringCommand::run, """
+                new Command(
+                        "monitoring",
+                        SEE,
+                        with(PLACE, Options.OUTPUT, Options.WEBHOOK, Options.ALERTMANAGER, Options.YES),
+                        MonitoringCommand::run,
+                        """
                 Write the files for Prometheus and Grafana, ready to start.
                 Prometheus gets the list of hosts from this host's agent. If hosts serve no metrics yet, it prints the command that changes that.
                 $ onlink monitoring /srv/monitoring"""),

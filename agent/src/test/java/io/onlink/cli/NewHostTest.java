@@ -197,6 +197,47 @@ class NewHostTest {
         assertThat(file("m/compose.yaml")).content().contains("services:");
     }
 
+    @Test
+    void monitoringKeepsItsWebhookUntilAnotherChoice() throws Exception {
+        assertThat(monitoring("--webhook", "https://hooks.test/a?token=$x&y='z'") + monitoring())
+                .isZero();
+        assertThat(file("m/notifications"))
+                .hasContent("# onlink notifications 1\nwebhook https://hooks.test/a?token=$x&y='z'");
+        assertThat(file("m/alertmanager/alertmanager.yml"))
+                .content()
+                .contains("url: \"https://hooks.test/a?token=$x&y='z'\"\n");
+        assertThat(file("m/compose.yaml")).content().containsPattern("(?s)\n  alertmanager:\n.*\nvolumes:");
+        assertThat(file("m/prometheus/prometheus.yml")).content().contains("[\"127.0.0.1:9093\"]");
+
+        assertThat(monitoring("--alertmanager", "https://[fd00::9]:443/am", "--yes") + monitoring())
+                .isZero();
+        assertThat(file("m/compose.yaml")).content().doesNotContain("alertmanager");
+        assertThat(file("m/prometheus/prometheus.yml"))
+                .content()
+                .contains("scheme: https\n", "path_prefix: \"/am\"\n", "[\"[fd00::9]:443\"]");
+
+        assertThat(monitoring("--alertmanager", "none", "--yes") + monitoring()).isZero();
+        assertThat(file("m/prometheus/prometheus.yml")).content().doesNotContain("alerting");
+    }
+
+    @Test
+    void monitoringRefusesAWrongChoiceBeforeItWrites() throws Exception {
+        Files.writeString(file("onlink.yaml"), "");
+        for (String flags : List.of(
+                "--webhook=hooks.test/a",
+                "--webhook=http://a/{{x}}",
+                "--alertmanager=http://me:pw@a",
+                "--webhook=http://a --alertmanager=http://b")) {
+            assertThat(new OnlinkCommand(CommandTable.root(config -> 0), streams(""))
+                            .run(
+                                    ("monitoring " + file("m") + " " + flags).split(" ", -1),
+                                    Map.of("ONLINK_CONFIG", file("onlink.yaml").toString())))
+                    .as(flags)
+                    .isEqualTo(78);
+        }
+        assertThat(file("m")).doesNotExist();
+    }
+
     private int monitoring(String... flags) throws Exception {
         Files.deleteIfExists(file("onlink.sock"));
         try (OneAnswer agent =

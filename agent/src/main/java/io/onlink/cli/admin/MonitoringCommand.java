@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** {@code onlink monitoring DIR}: writes the files of Prometheus and Grafana for this mesh. The build puts {@code grafana/} into the jar. */
 public final class MonitoringCommand {
@@ -52,8 +53,12 @@ public final class MonitoringCommand {
         Path directory = Path.of(given);
         boolean isNew = !Files.exists(directory.resolve("compose.yaml"));
         boolean yes = call.has(Options.YES);
+        Notifications notifications = Notifications.of(call, directory);
+        boolean addsAlertmanager =
+                notifications.kind() == Notifications.Kind.WEBHOOK && !Files.exists(directory.resolve("alertmanager"));
         Answers.Targets targets = AgentLookup.find(call).targets();
         Map<String, String> files = files(targets.url());
+        notifications.addTo(files, MonitoringCommand::resource);
         List<String> different = files.entrySet().stream()
                 .filter(file -> differs(directory.resolve(file.getKey()), file.getValue()))
                 .map(Map.Entry::getKey)
@@ -67,17 +72,18 @@ public final class MonitoringCommand {
         for (Map.Entry<String, String> file : files.entrySet()) {
             HostFiles.writePublic(directory.resolve(file.getKey()), file.getValue());
         }
-        if (isNew) {
-            PORTS.stream()
-                    .filter(MonitoringCommand::isInUse)
-                    .forEach(port -> call.streams()
-                            .err()
-                            .println("onlink: warning: another program uses port " + port
-                                    + " of this host; stop it, or start the directory on another machine"));
-        }
+        Stream.concat(
+                        isNew ? PORTS.stream() : Stream.empty(),
+                        addsAlertmanager ? Stream.of(Notifications.PORT) : Stream.empty())
+                .filter(MonitoringCommand::isInUse)
+                .forEach(port -> call.streams()
+                        .err()
+                        .println("onlink: warning: another program uses port " + port
+                                + " of this host; stop it, or start the directory on another machine"));
         targets.warnings().forEach(line -> call.streams().err().println("onlink: warning: " + line));
         call.out().println("wrote " + directory + "; Prometheus gets the hosts from " + targets.url());
         call.out().println("If this host leaves the mesh or changes its address, write the directory again.");
+        call.out().println(notifications.summary());
         Optional<String> compose = Compose.command();
         if (call.isInImage()) {
             call.out()
@@ -86,11 +92,11 @@ public final class MonitoringCommand {
         } else if (compose.isEmpty()) {
             call.out().println("No program on this host can start the directory; " + Compose.MISSING + ".");
         } else {
-            call.out().println("Start both with this command, then open http://127.0.0.1:3000:");
+            call.out().println("Start it with this command, then open http://127.0.0.1:3000:");
             call.out()
                     .println("    " + compose.get() + " -p " + PROJECT + " -f "
                             + Problem.word(directory.resolve("compose.yaml").toString()) + " up -d"
-                            + (different.isEmpty() ? "" : " --force-recreate"));
+                            + (different.isEmpty() ? "" : " --force-recreate --remove-orphans"));
         }
         return call.written(0);
     }

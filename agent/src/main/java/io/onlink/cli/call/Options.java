@@ -29,6 +29,12 @@ public final class Options {
     public static final Option OWNER = optional(
             "", "NAME", "The name or node IP of a peer, or the name of a workload or service.\nDefault: this host.");
     public static final Option OUTPUT = required("", "DIR", "The directory to write; it is created if necessary.");
+    public static final Option ALERTMANAGER = optional(
+            "--alertmanager",
+            "URL",
+            "Send the alerts to your Alertmanager; none ends that.\nDefault: the choice of the last run.");
+    public static final Option WEBHOOK =
+            optional("--webhook", "URL", "Start an Alertmanager that posts the alerts to this URL; none ends that.");
     public static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
     public static final Option FOLLOW =
             optional("--follow", "", "Keep running, and keep the names and services of the containers current.");

@@ -1,0 +1,147 @@
+package io.onlink.cli.admin;
+
+import io.onlink.base.error.ExitException;
+import io.onlink.base.http.Json;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Option;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.system.HostFiles;
+import io.onlink.core.status.Problem;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * This record says where the Prometheus of {@code onlink monitoring} sends its alerts.
+ *
+ * @param url that of the user's Alertmanager, or of the webhook; without meaning for {@link Kind#NONE}
+ */
+record Notifications(Kind kind, URI url) {
+    /** This file of the directory keeps the choice. Its second line has the kind and the URL. */
+    static final String FILE = "notifications";
+
+    static final int PORT = 9093;
+
+    private static final String HEADER = "# onlink notifications 1";
+    private static final URI OWN_ALERTMANAGER = URI.create("http://127.0.0.1:" + PORT);
+    static final Notifications NONE = new Notifications(Kind.NONE, OWN_ALERTMANAGER);
+
+    /** The repository's {@code alertmanager.yml} has this URL. */
+    private static final String EXAMPLE = "https://hooks.example/onlink";
+
+    /** These are the choices. */
+    enum Kind {
+        NONE,
+        /** The user runs an Alertmanager. */
+        ALERTMANAGER,
+        /** The directory starts an Alertmanager, which calls a webhook. */
+        WEBHOOK;
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Returns the choice of the flags, or else the one that the directory has kept. */
+    static Notifications of(Invocation call, Path directory) throws ExitException {
+        if (isGiven(call, Options.ALERTMANAGER) && isGiven(call, Options.WEBHOOK)) {
+            throw ExitException.config("monitoring: give either --alertmanager or --webhook");
+        } else if (isGiven(call, Options.ALERTMANAGER)) {
+            return parse(Kind.ALERTMANAGER, call.value(Options.ALERTMANAGER, ""));
+        } else if (isGiven(call, Options.WEBHOOK)) {
+            return parse(Kind.WEBHOOK, call.value(Options.WEBHOOK, ""));
+        }
+        Path file = directory.resolve(FILE);
+        if (!Files.exists(file)) {
+            return NONE;
+        }
+        List<String> lines = HostFiles.read(file).lines().map(String::strip).toList();
+        for (Kind kind : Kind.values()) {
+            if (lines.size() > 1 && lines.get(0).equals(HEADER) && lines.get(1).startsWith(kind.word())) {
+                return parse(kind, lines.get(1).substring(kind.word().length()).strip());
+            }
+        }
+        throw ExitException.config(file + " is damaged, or from a later version; give --alertmanager or --webhook");
+    }
+
+    private static boolean isGiven(Invocation call, Option option) {
+        return !call.values(option).isEmpty();
+    }
+
+    private static Notifications parse(Kind kind, String text) throws ExitException {
+        if (kind == Kind.NONE || text.equals(Kind.NONE.word())) {
+            return NONE;
+        }
+        String flag = "--" + kind.word() + ": ";
+        String form = "; give one such as " + (kind == Kind.WEBHOOK ? EXAMPLE : "http://192.0.2.9:9093") + ", or none";
+        URI url;
+        try {
+            url = new URI(new URI(text).toASCIIString());
+        } catch (URISyntaxException e) {
+            throw ExitException.config(flag + "this is no URL: " + Problem.printable(e.getReason()) + form);
+        }
+        if (!List.of("http", "https").contains(String.valueOf(url.getScheme())) || url.getRawAuthority() == null) {
+            throw ExitException.config(flag + "this is no URL of HTTP or HTTPS" + form);
+        }
+        if (kind == Kind.ALERTMANAGER && (url.getRawAuthority().contains("@") || url.getRawQuery() != null)) {
+            throw ExitException.config(flag + "Prometheus takes no password and no query in this URL; leave them out,"
+                    + " and add basic_auth to prometheus/prometheus.yml");
+        }
+        return new Notifications(kind, url);
+    }
+
+    /**
+     * Adds this choice to the files of a directory.
+     *
+     * @param files the content of each file by its path
+     * @param template returns a file of the repository's directory {@code grafana}
+     */
+    void addTo(Map<String, String> files, UnaryOperator<String> template) {
+        files.put(FILE, HEADER + "\n" + kind.word() + (kind == Kind.NONE ? "" : " " + url) + "\n");
+        if (kind == Kind.NONE) {
+            return;
+        }
+        URI alertmanager = kind == Kind.WEBHOOK ? OWN_ALERTMANAGER : url;
+        files.merge(
+                "prometheus/prometheus.yml",
+                """
+                alerting:
+                  alertmanagers:
+                    - scheme: %s
+                      path_prefix: %s
+                      static_configs:
+                        - targets: [%s]
+                """.formatted(
+                                alertmanager.getScheme(),
+                                quoted(alertmanager.getPath().isEmpty() ? "/" : alertmanager.getPath()),
+                                quoted(alertmanager.getRawAuthority())),
+                String::concat);
+        if (kind == Kind.WEBHOOK) {
+            files.put(
+                    "alertmanager/alertmanager.yml",
+                    template.apply("alertmanager.yml").replace(EXAMPLE, quoted(url.toString())));
+            String service = template.apply("alertmanager.compose.yaml").replaceFirst("(?s).*\nservices:\n", "");
+            files.computeIfPresent("compose.yaml", (name, text) -> text.replace("\nvolumes:", service + "\nvolumes:"));
+        }
+    }
+
+    /** A string of JSON is a string of YAML too. */
+    private static String quoted(String text) {
+        return Json.text(text).strip();
+    }
+
+    /** Returns a line for people. It leaves out the path of a webhook, which is often a secret. */
+    String summary() {
+        return switch (kind) {
+            case NONE -> "Nobody is notified of alerts; to change that, add --webhook URL or --alertmanager URL.";
+            case ALERTMANAGER -> "Alerts go to the Alertmanager at " + url + ".";
+            case WEBHOOK ->
+                "Alerts go to the webhook at " + url.getRawAuthority().replaceFirst(".*@", "") + ".";
+        };
+    }
+}

@@ -1,0 +1,15 @@
+# "onlink monitoring --webhook URL" adds this service to compose.yaml.
+services:
+  alertmanager:
+    image: docker.io/prom/alertmanager:v0.33.1
+    command:
+      - --config.file=/etc/alertmanager/alertmanager.yml
+      - --storage.path=/alertmanager
+      - --web.listen-address=127.0.0.1:9093
+      - --web.external-url=http://127.0.0.1:9093
+      # Without this, Alertmanager listens for its peers at all addresses of the host.
+      - --cluster.listen-address=
+    network_mode: host
+    volumes:
+      - ./alertmanager:/etc/alertmanager:ro,z
+    restart: always
