@@ -3,17 +3,59 @@
 groups:
   - name: onlink
     rules:
+      # The name of each target's host, as the label node. It stays while the agent does not answer.
+      - record: instance:onlink_name
+        expr: |-
+          group by (job, instance, node) (onlink_node_info)
+          or on (job, instance) (instance:onlink_name and on (job, instance) up)
+          or on (job, instance) label_replace(
+            group by (job, instance) (up{job=~"onlink.*"}), "node", "$1", "instance", "(.*)")
+      # Agents without a peer in a mesh whose other agents have peers. They miss all healthy hosts and services.
+      - record: instance:onlink_alone
+        expr: group by (job, instance) (onlink_members{state="alive"} == 0 and on (job) onlink_members{state="alive"} > 0)
+      # The mesh key of each agent.
+      - record: instance:onlink_key
+        expr: group by (job, instance, fingerprint) (onlink_gossip_key_info{index="0"})
+      # Lasting hosts that survivors miss. A host that answers Prometheus with the survivor's key is only cut off.
+      - record: job:onlink_hosts_gone
+        expr: |-
+          group by (job, node) (
+            onlink_host_gone
+            unless on (job, instance) instance:onlink_alone
+            unless on (job, instance, node) (
+              onlink_host_gone * on (job, instance) group_left (fingerprint) instance:onlink_key
+              and on (job, node, fingerprint) instance:onlink_key * on (job, instance) group_left (node) instance:onlink_name))
+      # Hosts that do not answer or are gone. A host that is gone has its name as instance, unless its target is down.
+      - record: instance:onlink_down
+        expr: |-
+          group by (job, instance) (
+            up{job=~"onlink.*"} == 0
+            or label_replace(
+              job:onlink_hosts_gone unless on (job, node) (instance:onlink_name and on (job, instance) up == 0),
+              "instance", "$1", "node", "(.*)"))
+      # Targets at which an agent of another mesh answers in place of a host that is gone.
+      - record: instance:onlink_stranger
+        expr: instance:onlink_down and on (job, instance) up == 1
+      # Hosts that find no subnet. Prometheus cannot see them, so their instance is their name.
+      - record: instance:onlink_without_subnet
+        expr: |-
+          group by (job, instance) (
+            label_replace(group by (job, node) (onlink_host_without_subnet), "instance", "$1", "node", "(.*)"))
       # Agents scraped in the last 5 minutes that see at least one other. One missed scrape makes no difference.
       # Hosts that are no longer targets do not count, or constant replacements would look like missing members.
       - record: job:onlink_agents:count5m
-        expr: count by (job) (max_over_time(onlink_members{state="alive"}[5m]) > 0 and on (job, instance) up)
+        expr: |-
+          count by (job) (
+            max_over_time(onlink_members{state="alive"}[5m]) > 0 and on (job, instance) up
+            unless on (job, instance) instance:onlink_stranger)
       # How many of these an agent does not see.
       - record: instance:onlink_members_missing:max5m
         expr: |-
           job:onlink_agents:count5m - on (job) group_right () (max_over_time(onlink_members{state="alive"}[5m]) + 1)
+          unless on (job, instance) instance:onlink_stranger
       # Different views of a mesh; 1 when all agents agree.
       - record: job:onlink_membership_views:count
-        expr: count by (job) (count by (job, hash) (onlink_membership_view_info))
+        expr: count by (job) (count by (job, hash) (onlink_membership_view_info unless on (job, instance) instance:onlink_stranger))
       # Missing routes that no conflict with another program explains.
       - record: instance:onlink_routes_missing
         expr: |-
@@ -32,8 +74,94 @@ groups:
           - sum by (job) (
             increase(onlink_convergence_duration_seconds_bucket{kind="join", le=~"5([.]0)?"}[30m])
             or increase(onlink_convergence_duration_seconds_bucket{kind="leave", le=~"10([.]0)?"}[30m]))
+      # The faults of each pair of hosts, by their kind.
+      - record: instance:onlink_pair_faults
+        expr: |-
+          group by (job, instance, peer, kind) (
+            label_replace(
+              label_replace(onlink_peer_verdict{verdict=~"protocol_4_dropped|indirect_only|no_keys|one_way|guard_drops|black_hole"},
+                "kind", "$1", "verdict", "(.*)"),
+              "kind", "blocked", "verdict", "protocol_4_dropped|indirect_only|no_keys") == 1
+            or label_replace(onlink_peer_relay == 1, "kind", "relayed", "", "")
+            or label_replace(onlink_peer_encryption{state=~"negotiating|blocked|refused|failed"} == 1, "kind", "plain", "", "")
+            or label_replace(
+              avg_over_time(onlink_peer_probe_loss_ratio[5m]) > 0.2
+              and on (job, instance, peer) onlink_peer_verdict{verdict=~"ok|lossy"}, "kind", "lossy", "", ""))
+      # The number of these faults on each host. It also covers the peers that have no series of their own.
+      - record: instance:onlink_pair_faults:count
+        expr: |-
+          sum by (job, instance, kind) (
+            label_replace(
+              label_replace(onlink_paths{verdict=~"protocol_4_dropped|indirect_only|no_keys|one_way|guard_drops|black_hole"},
+                "kind", "$1", "verdict", "(.*)"),
+              "kind", "blocked", "verdict", "protocol_4_dropped|indirect_only|no_keys")
+            or label_replace(onlink_relayed_peers, "kind", "relayed", "", "")
+            or label_replace(onlink_encryption_peers{state=~"negotiating|blocked|refused|failed"}, "kind", "plain", "", "")
+            or instance:onlink_pair_faults{kind="lossy"}) > 0
+      # Hosts that cause the faults of their pairs: they have at least two, with most of their peers, and no other host
+      # has many more. The label peer has the name of the host itself, so that it matches the other end of each pair.
+      - record: instance:onlink_pair_faults:most
+        expr: |-
+          max without (node) (label_replace(
+            ((instance:onlink_pair_faults:count >= 2 > on (job, instance) group_left () sum by (job, instance) (onlink_paths) / 2)
+              >= on (job, kind) group_left () 0.75 * max by (job, kind) (instance:onlink_pair_faults:count))
+            * on (job, instance) group_left (node) instance:onlink_name,
+            "peer", "$1", "node", "(.*)"))
+      # Those of them that lose their traffic. That hides their other faults too.
+      - record: instance:onlink_paths_broken
+        expr: instance:onlink_pair_faults:most{kind=~"blocked|one_way|guard_drops"}
+      # One series for each cause: a host, or else a pair. A series without peer has the number of peers.
+      - record: instance:onlink_pair_faults:cause
+        expr: |-
+          max without (peer) (
+            instance:onlink_paths_broken
+            or (instance:onlink_pair_faults:most unless on (job, instance) instance:onlink_paths_broken))
+          or (
+            instance:onlink_pair_faults
+            or on (job, instance, kind) (instance:onlink_pair_faults:count unless on (job, kind) instance:onlink_pair_faults:most))
+          unless on (job, instance, kind) instance:onlink_pair_faults:most
+          unless on (job, peer, kind) instance:onlink_pair_faults:most
+          unless on (job, instance) instance:onlink_paths_broken
+          unless on (job, peer) instance:onlink_paths_broken
+      # For the dashboards: the bad paths of each host, and the share of its paths that work, or -1 while it is down.
+      - record: instance:onlink_paths_bad
+        expr: sum by (job, instance) (onlink_paths{verdict!~"ok|not_probed"})
+      - record: instance:onlink_paths_working:ratio
+        expr: |-
+          -instance:onlink_down
+          or sum by (job, instance) (onlink_paths{verdict=~"ok|lossy|black_hole"})
+          / (sum by (job, instance) (onlink_paths{verdict!="not_probed"}) > 0)
+      # For the dashboards: the events of the last minute, as the host that has seen most of them counts them, and the
+      # times until routes were updated.
+      - record: job:onlink_member_events:increase1m
+        expr: max by (job, event) (clamp_min(onlink_member_events_total - onlink_member_events_total offset 1m, 0))
+      - record: job:onlink_convergence_duration_seconds_bucket:rate2m
+        expr: sum by (job, le) (rate(onlink_convergence_duration_seconds_bucket[2m]))
+      # For the dashboards: the busiest and the slowest hosts.
+      - record: instance:onlink_transmit_bytes:rate5m
+        expr: |-
+          sum by (job, instance) (
+            rate(onlink_carrier_bytes_total{direction="transmit"}[5m]) or on (job, instance) rate(onlink_tunnel_transmit_bytes_total[5m]))
+      - record: instance:onlink_peer_rtt_seconds:avg
+        expr: avg by (job, instance) (onlink_peer_rtt_seconds)
+      # For the dashboards: the worst fault of each host as the label state. A worse host has a higher value.
+      - record: instance:onlink_state
+        expr: |-
+          max by (job, instance, state) (
+            label_replace(instance:onlink_down * 7, "state", "down", "", "")
+            or on (job, instance) label_replace(instance:onlink_without_subnet * 6, "state", "no subnet", "", "")
+            or on (job, instance) label_replace(instance:onlink_alone * 5, "state", "cut off", "", "")
+            or on (job, instance) label_replace(
+              topk by (job, instance) (1, onlink_problems{
+                code!~"no_tunnel|indirect_only|no_keys|not_encrypted|lossy|black_hole|peer_silent|no_subnet|claim"}) * 0 + 4,
+              "state", "error: $1", "code", "(.*)")
+            or on (job, instance) label_replace(instance:onlink_paths_broken * 0 + 3, "state", "paths broken", "", "")
+            or on (job, instance) label_replace(2 - 1 / (instance:onlink_paths_bad > 0), "state", "some paths bad", "", "")
+            or on (job, instance) label_replace(
+              topk by (job, instance) (1, onlink_problems) * 0 + 2, "state", "error: $1", "code", "(.*)")
+            or on (job, instance) label_replace(up{job=~"onlink.*"} * 0, "state", "ok", "", ""))
       - alert: OnlinkAgentDown
-        expr: up{job=~"onlink.*"} == 0
+        expr: up{job=~"onlink.*"} == 0 or on (job, instance) instance:onlink_down
         for: 5m
         labels:
           severity: critical
@@ -97,6 +225,7 @@ groups:
           job:onlink_membership_views:count > 1
           unless on (job) instance:onlink_members_missing:max5m > 0
           unless on (job) max_over_time(onlink_members_guarded[5m]) > 0
+          unless on (job) instance:onlink_alone
         for: 5m
         labels:
           severity: warning
@@ -107,7 +236,8 @@ groups:
       - alert: OnlinkAgentAlone
         expr: |-
           max_over_time(onlink_members{state="alive"}[2m]) == 0
-          and on (job) count by (job) (onlink_members{state="alive"}) > 1
+          and on (job) count by (job) (onlink_members{state="alive"} unless on (job, instance) instance:onlink_stranger) > 1
+          unless on (job, instance) instance:onlink_stranger
           unless on (job, instance) max_over_time(onlink_members_guarded[2m]) > 0
         for: 5m
         labels:
@@ -235,9 +365,7 @@ groups:
           description: '{{ $labels.instance }} drops {{ $value | printf "%.2f" }} packets per second because the route to a peer''s node IP leads into the tunnel. That peer is unreachable. First: ip route show dev tunl0'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkTunnelLoop.md
       - alert: OnlinkPathProtocol4Dropped
-        expr: |-
-          max by (job, instance, peer) (onlink_peer_verdict{verdict=~"protocol_4_dropped|indirect_only|no_keys"}) == 1
-          or on (job, instance) sum by (job, instance) (onlink_paths{verdict=~"protocol_4_dropped|indirect_only|no_keys"}) > 0
+        expr: max without (kind) (instance:onlink_pair_faults:cause{kind="blocked"})
         for: 5m
         labels:
           severity: critical
@@ -246,9 +374,7 @@ groups:
           description: 'Between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} no tunnel packet arrives, although both agents run. All traffic between them is lost. A firewall blocks the tunnel, the hosts cannot reach each other, or they lack IPsec keys. First: onlink paths'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathProtocol4Dropped.md
       - alert: OnlinkPathRelayed
-        expr: |-
-          max by (job, instance, peer) (onlink_peer_relay) == 1
-          or on (job, instance) sum by (job, instance) (onlink_relayed_peers) > 0
+        expr: max without (kind) (instance:onlink_pair_faults:cause{kind="relayed"})
         for: 5m
         labels:
           severity: warning
@@ -257,9 +383,7 @@ groups:
           description: 'No carrier passes between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }}. Traffic goes through a third host, which hides the fault. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathRelayed.md
       - alert: OnlinkPathBlackHole
-        expr: |-
-          max by (job, instance, peer) (onlink_peer_verdict{verdict="black_hole"}) == 1
-          or on (job, instance) sum by (job, instance) (onlink_paths{verdict="black_hole"}) > 0
+        expr: max without (kind) (instance:onlink_pair_faults:cause{kind="black_hole"})
         for: 10m
         labels:
           severity: warning
@@ -267,10 +391,17 @@ groups:
           summary: 'Large packets to a peer are lost.'
           description: 'The path from {{ $labels.instance }} to {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} carries smaller packets than the tunnel and does not report it. Small packets pass. First: onlink paths'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathBlackHole.md
+      - alert: OnlinkPathLossy
+        expr: max without (kind) (instance:onlink_pair_faults:cause{kind="lossy"})
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A path loses many packets.'
+          description: 'Between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} more than a fifth of the probes are lost. Connections are slow. First: onlink paths'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathLossy.md
       - alert: OnlinkPathOneWay
-        expr: |-
-          max by (job, instance, peer) (onlink_peer_verdict{verdict="one_way"}) == 1
-          or on (job, instance) sum by (job, instance) (onlink_paths{verdict="one_way"}) > 0
+        expr: max without (kind) (instance:onlink_pair_faults:cause{kind="one_way"})
         for: 5m
         labels:
           severity: critical
@@ -279,9 +410,7 @@ groups:
           description: 'Between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} packets pass in one direction only, so no connection works. First: onlink paths'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathOneWay.md
       - alert: OnlinkNotEncrypted
-        expr: |-
-          max by (job, instance, peer) (onlink_peer_encryption{state=~"negotiating|blocked|refused|failed"}) == 1
-          or on (job, instance) sum by (job, instance) (onlink_encryption_peers{state=~"negotiating|blocked|refused|failed"}) > 0
+        expr: max without (kind) (instance:onlink_pair_faults:cause{kind="plain"})
         for: 5m
         labels:
           severity: critical
@@ -290,9 +419,7 @@ groups:
           description: 'Traffic between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} is readable, or stopped if encryption is required. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkNotEncrypted.md
       - alert: OnlinkPathGuardDrops
-        expr: |-
-          max by (job, instance, peer) (onlink_peer_verdict{verdict="guard_drops"}) == 1
-          or on (job, instance) sum by (job, instance) (onlink_paths{verdict="guard_drops"}) > 0
+        expr: max without (kind) (instance:onlink_pair_faults:cause{kind="guard_drops"})
         for: 5m
         labels:
           severity: critical
@@ -369,7 +496,11 @@ groups:
           description: '{{ $labels.instance }} runs with insecure set. Anyone who reaches its gossip port can change its routes. First: onlink config'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkUnsealed.md
       - alert: OnlinkHostObstacle
-        expr: onlink_host_obstacles > 0
+        # A firewall that cuts the host off raises a critical alert, which is enough.
+        expr: |-
+          onlink_host_obstacles > 0
+          unless (onlink_host_obstacles{kind=~"firewall_input|rp_filter|source"}
+            and on (job, instance) (instance:onlink_paths_broken or instance:onlink_alone))
         for: 15m
         labels:
           severity: warning
@@ -413,3 +544,69 @@ groups:
           summary: 'Another program keeps removing the packet guard.'
           description: '{{ $labels.instance }} restored its packet guard {{ $value | printf "%.0f" }} times within 15 minutes. In between it accepts tunnel packets from anyone. First: nft monitor'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkGuardDrift.md
+      - alert: OnlinkNoSubnet
+        expr: instance:onlink_without_subnet
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A new host gets no subnet.'
+          description: '{{ $labels.instance }} has joined, but finds no free subnet, so it has no traffic with the mesh. First: onlink status on that host.'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkNoSubnet.md
+      - alert: OnlinkSubnetsLow
+        expr: |-
+          min by (job, range) (onlink_pool_free{kind="subnets"} <= 0.1 * (onlink_pool_size > 1))
+          unless on (job) instance:onlink_without_subnet
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The mesh is running out of subnets.'
+          description: '{{ $labels.range }} has room for {{ $value }} more hosts. Further ones will get no subnet. First: onlink members'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkSubnetsLow.md
+      - alert: OnlinkAddressesLow
+        expr: |-
+          min by (job, instance, range) (onlink_pool_free{kind="addresses"} <= 0.1 * (onlink_pool_size > 1))
+          unless on (job, instance) onlink_problems{code="workload"}
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A host is running out of addresses for containers.'
+          description: '{{ $labels.instance }} has {{ $value }} free addresses in {{ $labels.range }}. Further containers will not start. First: onlink status'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkAddressesLow.md
+      - alert: OnlinkServiceDown
+        expr: |-
+          group by (job, instance, name) (label_replace(
+            group by (job, name, node) (
+              onlink_service_lost unless on (job, instance) (instance:onlink_alone or instance:onlink_stranger)),
+            "instance", "$1", "node", "(.*)"))
+          unless on (job, name) onlink_service_instances > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A service has lost its last instance.'
+          description: '{{ $labels.name }}.onlink leads nowhere. Its last instance was on {{ $labels.instance }}, and was not drained. First: onlink services on that host.'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkServiceDown.md
+      - alert: OnlinkHostError
+        # This rule covers every error that no other alert reports, so it must stay the last one. A pending alert counts too.
+        expr: |-
+          onlink_problems > 0
+          unless on (job, instance) instance:onlink_stranger
+          unless (
+            onlink_problems{code=~"peer_silent|isolated|no_seed|wrong_key|starting|no_subnet|claim|own_claim|name_in_use|no_tunnel|indirect_only|no_keys|not_encrypted|guard_drops|lossy|black_hole"}
+            and on (job) (
+              instance:onlink_alone
+              or ALERTS{alertname=~"Onlink(Agent(Down|Alone)|CutOff|MembersInconsistent|KeyLeftBehind|NoSubnet|SubnetContested|ClaimRejected|Path.*|NotEncrypted)"}))
+          unless (
+            onlink_problems{code=~"loop_hangs|kernel|route_conflict|key_file|access|no_probes"}
+            and on (job, instance) ALERTS{alertname=~"Onlink(Reconcile.*|TunnelDown|RoutesMissing|RouteConflict|KeyFileBad|AccessMissing|GuardMissing|ProbesDown)"})
+          unless on (job, instance, code) label_replace(onlink_host_obstacles > 0, "code", "$1", "kind", "(.*)")
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The status of a host shows an error.'
+          description: '{{ $labels.instance }} has had the error {{ $labels.code }} for 5 minutes. First: onlink status'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkHostError.md

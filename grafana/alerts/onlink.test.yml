@@ -1,6 +1,6 @@
 # Each alert fires alone, and stays silent in a similar harmless case. Run: promtool test rules onlink.test.yml
 rule_files: [onlink.rules.yml]
-evaluation_interval: 30s
+evaluation_interval: 1m
 tests:
   - name: nothing fires in a mesh at rest
     interval: 30s
@@ -1448,3 +1448,306 @@ tests:
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkGuardDrift", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkGuardDrift", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkGuardDrift", alertstate="firing"}', exp_samples: [] }
+  - name: OnlinkAgentDown fires without a gap when the target of a dead host ends
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="a", hash="1f"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="b", hash="1f"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="a", node="c"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="b", node="c"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="c"}', values: '0x14 stale' }
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="c"}', value: 1 }
+      - eval_time: 25m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="c"}', value: 1 }
+  - name: OnlinkAgentDown fires while a stranger with the same name answers, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="a", hash="1f"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="b", hash="1f"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="a", node="c"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="b", node="c"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="c"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="c", state="alive"}', values: '5x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="c", node="c"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="c", index="0", fingerprint="k2"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="c", hash="2f"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="c", code="dns"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 25m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="c"}', value: 1 }
+  - name: OnlinkAgentDown fires once if the instance is an address
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="a", hash="1f"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="b", hash="1f"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="a", node="c"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="b", node="c"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="192.0.2.3:5115"}', values: '1 0x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="192.0.2.3:5115", node="c"}', values: '1 stale' }
+    promql_expr_test:
+      - eval_time: 25m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="192.0.2.3:5115"}', value: 1 }
+  - name: OnlinkAgentAlone fires for a host that is cut off from a mesh of three, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="a", hash="1f"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="b", hash="1f"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="a", node="c"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="b", node="c"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="c"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="c", state="alive"}', values: '2x1 0x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="c", node="c"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="c", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="c", hash="2f"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="c", node="a"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="c", node="b"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="c", code="isolated"}', values: '1x60' }
+      - { series: 'onlink_service_lost{job="onlink", instance="c", name="db", node="a"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 5m30s
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+      - eval_time: 25m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentAlone", instance="c", state="alive"}', value: 1 }
+  - name: OnlinkPathProtocol4Dropped fires once for a blocked host of three
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="a", verdict="protocol_4_dropped"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="a", verdict="ok"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a", code="no_tunnel"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="c", verdict="protocol_4_dropped"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="b", verdict="protocol_4_dropped"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="b", verdict="ok"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="b", code="no_tunnel"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="b", peer="c", verdict="protocol_4_dropped"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="c", node="c"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="c", verdict="protocol_4_dropped"}', values: '2x60' }
+      - { series: 'onlink_paths{job="onlink", instance="c", verdict="ok"}', values: '0x60' }
+      - { series: 'onlink_problems{job="onlink", instance="c", code="no_tunnel"}', values: '2x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="c", peer="a", verdict="protocol_4_dropped"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="c", peer="b", verdict="protocol_4_dropped"}', values: '1x60' }
+      - { series: 'onlink_host_obstacles{job="onlink", instance="c", kind="firewall_input"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="c", code="firewall_input"}', values: '1x60' }
+      - { series: 'onlink_peer_encryption{job="onlink", instance="a", peer="c", state="negotiating"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 25m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkPathProtocol4Dropped", instance="c"}', value: 1 }
+  - name: OnlinkPathOneWay fires once for each of two hosts of four, whose instances are addresses
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a:5115"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="a:5115", node="a"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="a:5115", verdict="one_way"}', values: '2x60' }
+      - { series: 'onlink_paths{job="onlink", instance="a:5115", verdict="ok"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a:5115", code="no_tunnel"}', values: '2x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a:5115", peer="c", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a:5115", peer="d", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="b:5115", node="b"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="b:5115", verdict="one_way"}', values: '2x60' }
+      - { series: 'onlink_paths{job="onlink", instance="b:5115", verdict="ok"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="b:5115", code="no_tunnel"}', values: '2x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="b:5115", peer="c", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="b:5115", peer="d", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="c:5115", node="c"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="c:5115", verdict="one_way"}', values: '3x60' }
+      - { series: 'onlink_paths{job="onlink", instance="c:5115", verdict="ok"}', values: '0x60' }
+      - { series: 'onlink_problems{job="onlink", instance="c:5115", code="no_tunnel"}', values: '3x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="c:5115", peer="a", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="c:5115", peer="b", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="c:5115", peer="d", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="d:5115", node="d"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="d:5115", verdict="one_way"}', values: '3x60' }
+      - { series: 'onlink_paths{job="onlink", instance="d:5115", verdict="ok"}', values: '0x60' }
+      - { series: 'onlink_problems{job="onlink", instance="d:5115", code="no_tunnel"}', values: '3x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="d:5115", peer="a", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="d:5115", peer="b", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="d:5115", peer="c", verdict="one_way"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 25m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkPathOneWay", instance="c:5115"}', value: 1 }
+          - { labels: '{alertname="OnlinkPathOneWay", instance="d:5115"}', value: 1 }
+  - name: OnlinkPathLossy fires while the verdict is ok at times, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'onlink_peer_probe_loss_ratio{job="onlink", instance="a", peer="b"}', values: '0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3 0.35 0.15 0.3' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="ok"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkPathLossy", instance="a", peer="b"}', value: 1 }
+  - name: OnlinkPathLossy is silent after a short outage
+    interval: 30s
+    input_series:
+      - { series: 'onlink_peer_probe_loss_ratio{job="onlink", instance="a", peer="b"}', values: '0x4 0.15x56' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="ok"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkNoSubnet fires once, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_pool_size{job="onlink", instance="a", kind="subnets", range="10.50.0.0/23"}', values: '2x60' }
+      - { series: 'onlink_pool_free{job="onlink", instance="a", kind="subnets", range="10.50.0.0/23"}', values: '0x60' }
+      - { series: 'onlink_host_without_subnet{job="onlink", instance="a", node="c"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a", code="no_subnet"}', values: '1x60' }
+      - { series: 'onlink_host_without_subnet{job="onlink", instance="b", node="c"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="b", code="no_subnet"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 25m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkNoSubnet", instance="c"}', value: 1 }
+  - name: OnlinkNoSubnet is silent when the host soon gets one
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_host_without_subnet{job="onlink", instance="a", node="c"}', values: '1x4 stale' }
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkSubnetsLow fires, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_pool_size{job="onlink", instance="a", kind="subnets", range="10.50.0.0/16"}', values: '256x60' }
+      - { series: 'onlink_pool_free{job="onlink", instance="a", kind="subnets", range="10.50.0.0/16"}', values: '25x60' }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkSubnetsLow", range="10.50.0.0/16"}', value: 1 }
+  - name: OnlinkSubnetsLow is silent above a tenth
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_pool_size{job="onlink", instance="a", kind="subnets", range="10.50.0.0/16"}', values: '256x60' }
+      - { series: 'onlink_pool_free{job="onlink", instance="a", kind="subnets", range="10.50.0.0/16"}', values: '26x60' }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkAddressesLow fires, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_pool_size{job="onlink", instance="a", kind="addresses", range="10.50.1.0/24"}', values: '253x60' }
+      - { series: 'onlink_pool_free{job="onlink", instance="a", kind="addresses", range="10.50.1.0/24"}', values: '25x60' }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAddressesLow", instance="a", range="10.50.1.0/24"}', value: 1 }
+  - name: OnlinkAddressesLow is silent during a short peak
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_pool_size{job="onlink", instance="a", kind="addresses", range="10.50.1.0/24"}', values: '253x60' }
+      - { series: 'onlink_pool_free{job="onlink", instance="a", kind="addresses", range="10.50.1.0/24"}', values: '5x20 100x40' }
+    promql_expr_test:
+      - eval_time: 16m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkServiceDown fires once, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_service_lost{job="onlink", instance="a", name="db", node="b"}', values: '1x60' }
+      - { series: 'onlink_service_lost{job="onlink", instance="b", name="db", node="b"}', values: '1x60' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '0x60' }
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+  - name: OnlinkServiceDown is silent while a host has an instance
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_service_lost{job="onlink", instance="a", name="db", node="b"}', values: '1x60' }
+      - { series: 'onlink_service_lost{job="onlink", instance="b", name="db", node="b"}', values: '1x60' }
+      - { series: 'onlink_service_instances{job="onlink", instance="c", name="db"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkHostError fires beside the alerts of other faults
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="b"}', values: '0x60' }
+      - { series: 'onlink_tunnel_up{job="onlink", instance="a"}', values: '0x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a", code="kernel"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a", code="dns"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkHostError", instance="a", code="dns"}', value: 1 }
+          - { labels: '{alertname="OnlinkTunnelDown", instance="a"}', value: 1 }
+          - { labels: '{alertname="OnlinkAgentDown", instance="b"}', value: 1 }
+  - name: OnlinkHostError is silent while an agent starts
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a", code="starting"}', values: '1x4 stale' }
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []

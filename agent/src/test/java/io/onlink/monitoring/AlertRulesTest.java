@@ -28,6 +28,19 @@ class AlertRulesTest {
         return rules().stream().filter(rule -> rule.map().containsKey("alert")).toList();
     }
 
+    static Set<String> recorded() {
+        return rules().stream()
+                .filter(rule -> rule.map().containsKey("record"))
+                .map(rule -> rule.text("record"))
+                .collect(Collectors.toSet());
+    }
+
+    /** That rule reads the alerts of all others. */
+    @Test
+    void alertForAllOtherErrorsIsTheLastRule() {
+        assertThat(rules()).last().extracting(rule -> rule.text("alert")).isEqualTo("OnlinkHostError");
+    }
+
     @ParameterizedTest
     @MethodSource("alerts")
     void alertHasAllFields(Yaml alert) {
@@ -45,10 +58,7 @@ class AlertRulesTest {
 
     @Test
     void alertsUseExistingMetrics() {
-        Set<String> recorded = rules().stream()
-                .filter(rule -> rule.map().containsKey("record"))
-                .map(rule -> rule.text("record"))
-                .collect(Collectors.toSet());
+        Set<String> recorded = recorded();
         Set<String> unknown = new TreeSet<>();
         for (Yaml rule : rules()) {
             Promql.series(rule.text("expr")).forEach(use -> unknown.add(Promql.family(use.name())));
@@ -56,7 +66,7 @@ class AlertRulesTest {
             assertThat(Promql.bareCounters(rule.text("expr"))).isEmpty();
         }
         unknown.removeAll(Promql.catalogue());
-        unknown.removeAll(Set.of("up", "process_start_time_seconds"));
+        unknown.removeAll(Set.of("up", "ALERTS", "process_start_time_seconds"));
         assertThat(unknown).isEmpty();
     }
 

@@ -42,7 +42,7 @@ final class Promql {
 
     /** Counters and histogram series that are used without rate, increase or a difference to their own past. */
     static List<String> bareCounters(String query) {
-        String expression = query.replaceAll("clamp_min\\((\\w+\\{[^}]*}) - \\1 offset \\$__rate_interval, 0\\)", "0");
+        String expression = query.replaceAll("clamp_min\\((\\w+(?:\\{[^}]*})?) - \\1 offset \\S+, 0\\)", "0");
         List<String> bare = new ArrayList<>();
         Matcher matcher = COUNTED.matcher(expression);
         while (matcher.find()) {

@@ -2,12 +2,14 @@ package io.onlink.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.core.status.Code;
 import io.onlink.monitoring.Board.Panel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -80,6 +82,27 @@ class PromtoolIT {
         assertThat(Tool.promtool(work, "", "test", "rules", "meshes.yml")).contains("SUCCESS");
     }
 
+    /** Each host has one error, and nothing else is wrong. */
+    @Test
+    void everyErrorLeadsToAnAlertAndColoursTheTile() throws IOException {
+        List<String> codes =
+                Stream.of(Code.values()).map(Code::label).distinct().toList();
+        StringBuilder test = new StringBuilder("rule_files: [" + ALERTS.toAbsolutePath() + "/onlink.rules.yml]\n");
+        test.append("tests:\n  - interval: 1m\n    input_series:\n");
+        for (String code : codes) {
+            String labels = "{job=\"onlink\", instance=\"" + code + "\"";
+            series(test, "up" + labels + "}", "1x10");
+            series(test, "onlink_problems" + labels + ", code=\"" + code + "\"}", "1x10");
+        }
+        test.append("    promql_expr_test:\n");
+        expect(test, "count(ALERTS{alertstate=\"firing\"})", "6m", codes.size());
+        Board.allPanels()
+                .filter(panel -> panel.title().equals("Is the mesh healthy?"))
+                .forEach(tile -> expect(test, tile, "1m", 9));
+        Files.writeString(work.resolve("codes.yml"), test);
+        assertThat(Tool.promtool(work, "", "test", "rules", "codes.yml")).contains("SUCCESS");
+    }
+
     private static void series(StringBuilder to, String series, String values) {
         to.append("      - { series: '")
                 .append(series)
@@ -89,11 +112,14 @@ class PromtoolIT {
     }
 
     private static void expect(StringBuilder to, Panel panel, String time, int value) {
-        String all = panel.targets().get(0).text("expr").replace("$job", ".+").replace("$instance", ".+");
+        expect(to, panel.targets().get(0).text("expr").replace("$job", ".+").replace("$instance", ".+"), time, value);
+    }
+
+    private static void expect(StringBuilder to, String expression, String time, int value) {
         to.append("      - eval_time: ")
                 .append(time)
                 .append("\n        expr: '")
-                .append(all);
+                .append(expression);
         to.append("'\n        exp_samples: [{ labels: '{}', value: ")
                 .append(value)
                 .append(" }]\n");
