@@ -15,7 +15,7 @@ const PAGES = 19091;
 const TYPES = { '.js': 'text/javascript', '.css': 'text/css', '.json': 'application/json' };
 
 // The overview is the README's picture, so it ends after the first screen.
-const VIEWS = { 'onlink-mesh': { rows: 'none' }, 'onlink-node': { instance: 'a' } };
+const VIEWS = { 'onlink-mesh': { rows: 'none' }, 'onlink-node': { instance: '.*-a' } };
 const PAGE =
   '<!doctype html><link rel=stylesheet href=/build/preview.css><body style="margin:0;background:#111217;font-family:Inter,sans-serif;color:#ccccdc"><div id=root></div><script type=module src=/build/preview.js></script>';
 

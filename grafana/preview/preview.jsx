@@ -31,7 +31,8 @@ function periods({ fields: [times, field] }) {
 
 // Grafana does not export its state timeline.
 function Timeline({ panel, data, width, height }) {
-  const [left, bottom] = [28, height - 48];
+  const longest = Math.max(...data.map(({ fields }) => fields[1].state.displayName.length));
+  const [left, bottom] = [2 * GAP + 6.5 * longest, height - 48];
   const pitch = bottom / data.length;
   const bar = pitch * panel.options.rowHeight;
   const at = (time) => left + ((time / 1000 - from) / (to - from)) * (width - left - GAP);

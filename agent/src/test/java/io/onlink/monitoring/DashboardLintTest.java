@@ -160,7 +160,7 @@ class DashboardLintTest {
     void panelShowsSelectedAgentsOnly(Panel panel) {
         for (Yaml target : panel.targets()) {
             String expression = target.text("expr");
-            assertThat(Promql.series(expression)).as(expression).isNotEmpty();
+            assertThat(expression).contains("job=~\"$job\"");
             for (Promql.Use use : Promql.series(expression)) {
                 assertThat(use.selector())
                         .as("%s in %s", use.name(), expression)
@@ -171,9 +171,7 @@ class DashboardLintTest {
             }
             assertThat(Promql.bareCounters(expression)).as(expression).isEmpty();
             assertThat(Promql.ranges(expression)).as(expression).isSubsetOf("$__rate_interval", "$__range");
-            assertThat(Promql.recorded(expression))
-                    .as("rules may not be loaded: %s", expression)
-                    .isEmpty();
+            assertThat(Promql.recorded(expression)).isSubsetOf(AlertRulesTest.recorded());
         }
     }
 
@@ -200,7 +198,8 @@ class DashboardLintTest {
         }
         if (panel.json().list("transformations").stream()
                 .anyMatch(one -> one.text("id").equals("groupingToMatrix"))) {
-            assertThat(panel.targets().get(0).text("expr")).endsWith(" <= 24");
+            assertThat(panel.targets().get(0).text("expr")).contains("topk(5, ");
+            assertThat(panel.defaults().at("custom", "wrapHeaderText").value()).isEqualTo(true);
         }
     }
 
@@ -214,6 +213,7 @@ class DashboardLintTest {
                 .forEach(override -> override.list("properties").stream()
                         .filter(property -> property.text("id").equals("links"))
                         .forEach(property -> property.list("value").forEach(link -> urls.add(link.text("url")))));
+        urls.removeIf(url -> url.startsWith("/d/onlink-node?var-instance=${__value.raw}&"));
         for (String url : urls) {
             Matcher runbook = RUNBOOK.matcher(url);
             assertThat(runbook.matches()).as(url).isTrue();
@@ -223,6 +223,14 @@ class DashboardLintTest {
                         .isTrue();
             }
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("boards")
+    void eventsOfHostsAreAnnotations(Board board) {
+        assertThat(board.json().list("annotations", "list"))
+                .extracting(annotation -> annotation.text("name"))
+                .contains("Joins", "Deaths", "Restarts", "Upgrades");
     }
 
     static List<Panel> graphs() {
@@ -301,10 +309,20 @@ class DashboardLintTest {
     /** The legends that are known in advance, so neither the names of hosts nor access rules. */
     private static List<String> legends(Panel graph) {
         return graph.targets().stream()
-                .flatMap(target -> expanded(
-                        target.text("legendFormat"),
-                        Promql.series(target.text("expr")).get(0).name()))
+                .flatMap(target -> expanded(target.text("legendFormat"), firstMetric(target.text("expr"))))
                 .toList();
+    }
+
+    /** An expression that has only a recorded series has the first metric of its rule. */
+    private static String firstMetric(String expression) {
+        if (!Promql.series(expression).isEmpty()) {
+            return Promql.series(expression).get(0).name();
+        }
+        return AlertRulesTest.rules().stream()
+                .filter(rule -> Promql.recorded(expression).contains(rule.text("record")))
+                .map(rule -> firstMetric(rule.text("expr")))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static Stream<String> expanded(String legend, String series) {
