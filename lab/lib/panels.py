@@ -3,6 +3,7 @@
 panels.py send SECONDS CARRIER,FROM,TO,ADDRESS...   sends UDP between namespaces; prints the bytes for each carrier as JSON
 panels.py traffic DIRECTORY START END SENT          compares the panel "Traffic by kind of path" with that JSON
 panels.py data DIRECTORY START END                  prints the queries that have had no data
+panels.py times DIRECTORY START END                 prints the slowest queries of the overview; fails from one second on
 
 DIRECTORY has the dashboards. START and END are seconds since 1970. The exit status is 1 if a check fails.
 """
@@ -60,11 +61,13 @@ def queries(directory: str) -> Iterator[tuple[str, str]]:
                     yield panel["title"], target["expr"]
 
 
-def series(expression: str, start: str, end: str) -> list[dict[str, Any]]:
+def series(
+    expression: str, start: str, end: str, step: float = STEP_SECONDS, instant: bool = False
+) -> list[dict[str, Any]]:
     variables = {"$__rate_interval": "10s", "$__range": f"{int(end) - int(start)}s", "$job": ".+", "$instance": ".+"}
     for name, value in variables.items():
         expression = expression.replace(name, value)
-    form = urllib.parse.urlencode({"query": expression, "start": start, "end": end, "step": STEP_SECONDS})
+    form = urllib.parse.urlencode({"query": expression, "start": end if instant else start, "end": end, "step": step})
     with urllib.request.urlopen("http://127.0.0.1:9090/api/v1/query_range", form.encode(), 120) as answer:
         return list(json.load(answer)["data"]["result"])
 
@@ -93,6 +96,24 @@ def data(directory: str, start: str, end: str) -> bool:
     return bool(every) and not empty
 
 
+def times(directory: str, start: str, end: str) -> bool:
+    board = json.loads((Path(directory) / "onlink-mesh.json").read_text())
+    targets = [(one["name"], one) for one in board["annotations"]["list"] if "expr" in one]
+    for outer in board["panels"]:
+        for panel in [outer, *outer.get("panels", [])]:
+            targets += [(panel["title"], target) for target in panel.get("targets", [])]
+    took = []
+    for title, target in targets:
+        began = time.monotonic()
+        # An hour has 240 steps of 15 s, and 60 steps of an annotation.
+        step = (int(end) - int(start)) / (60 if "step" in target else 240)
+        series(target["expr"], start, end, step, target.get("instant", False))
+        took.append((time.monotonic() - began, title))
+    for seconds, title in sorted(took, reverse=True)[:5]:
+        print(f"           {seconds:.2f} s: {title}")
+    return max(took)[0] < 1
+
+
 match sys.argv[1:]:
     case ["send", seconds, *flows]:
         send(int(seconds), [flow.split(",") for flow in flows])
@@ -100,5 +121,7 @@ match sys.argv[1:]:
         sys.exit(not traffic(directory, start, end, json.loads(sent)))
     case ["data", directory, start, end]:
         sys.exit(not data(directory, start, end))
+    case ["times", directory, start, end]:
+        sys.exit(not times(directory, start, end))
     case _:
         sys.exit(__doc__)

@@ -6,14 +6,41 @@ need_prometheus() {
   fetch_prometheus
 }
 
+# flags_of SERVICE DIRECTORY DATA: prints the flags of that service in compose.yaml, with paths outside a container.
+flags_of() {
+  sed -nE "/^  $1:/,/restart:/ { s,^ *- (--.*),\1,; T; s,=/(etc/)?($1/|runbooks),=$2/\2,; s,=/$1\$,=$3,; p }" \
+    "$2/compose.yaml"
+}
+
 # start_prometheus HOST DIRECTORY DATA: runs it with the flags of the directory's compose.yaml; sets PROMETHEUS to its process id.
 start_prometheus() {
   local flags
   WATCHER=$1
   fetch_prometheus
-  mapfile -t flags < <(sed -nE "s,^ *- (--.*),\1,; T; s,=/etc/prometheus,=$2/prometheus,; s,=/runbooks,=$2/runbooks,; s,=/prometheus\$,=$3,; p" "$2/compose.yaml")
+  mapfile -t flags < <(flags_of prometheus "$2" "$3")
   start_on "$1" "${PROMETHEUS_HOME:+$PROMETHEUS_HOME/usr/bin/}prometheus" "${flags[@]}" >"$3.log" 2>&1
   PROMETHEUS=$STARTED
+}
+
+ALERTMANAGER_HOME=$CACHE/alertmanager-sid
+need_alertmanager() { unpack_debian sid "$(dpkg --print-architecture)" "$ALERTMANAGER_HOME" prometheus-alertmanager; }
+
+# start_alertmanager HOST DIRECTORY: runs it with the flags of the directory's compose.yaml.
+start_alertmanager() {
+  local flags
+  mapfile -t flags < <(flags_of alertmanager "$2" "$LAB_RUN/alertmanager")
+  # Debian's build reads its templates from this directory.
+  mkdir -p /usr/share/prometheus
+  cp -r "$ALERTMANAGER_HOME/usr/share/prometheus/alertmanager" /usr/share/prometheus
+  start_on "$1" "$ALERTMANAGER_HOME/usr/bin/prometheus-alertmanager" "${flags[@]}" >"$LAB_RUN/alertmanager.log" 2>&1
+}
+
+# shorten_waits DIRECTORY: alerts fire in a tenth of their time, but after 20 s at least. Scrapes come every 4 s.
+shorten_waits() {
+  sed -i 's/interval: 15s/interval: 4s/' "$1/prometheus/prometheus.yml"
+  sed -Ei 's/for: [12]m$/for: 20s/; s/for: 5m$/for: 30s/; s/for: 10m$/for: 60s/; s/for: 15m$/for: 90s/' \
+    "$1/prometheus/onlink.rules.yml"
+  [[ ! -d $1/alertmanager ]] || sed -Ei 's/(group_wait|group_interval): .*/\1: 5s/' "$1/alertmanager/alertmanager.yml"
 }
 
 # Copies the data to LAB_OUT.
