@@ -78,7 +78,8 @@ accept-keys: true
 # The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.
 #http: 127.0.0.1:5115
 
-# Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, none has. auto is 128.
+# Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, only the worst ones have.
+# auto is 128.
 #metrics-peer-series: auto
 
 # The IPIP tunnel interface: 1 to 15 characters of A-Z a-z 0-9 . _ -.
