@@ -10,9 +10,11 @@ groups:
           or on (job, instance) (instance:onlink_name and on (job, instance) up)
           or on (job, instance) label_replace(
             group by (job, instance) (up{job=~"onlink.*"}), "node", "$1", "instance", "(.*)")
-      # Agents without a peer in a mesh whose other agents have peers. They miss all healthy hosts and services.
+      # Agents without a peer while at least two other agents have peers. They miss all healthy hosts and services.
       - record: instance:onlink_alone
-        expr: group by (job, instance) (onlink_members{state="alive"} == 0 and on (job) onlink_members{state="alive"} > 0)
+        expr: |-
+          group by (job, instance) (
+            onlink_members{state="alive"} == 0 and on (job) count by (job) (onlink_members{state="alive"} > 0) > 1)
       # The mesh key of each agent.
       - record: instance:onlink_key
         expr: group by (job, instance, fingerprint) (onlink_gossip_key_info{index="0"})
@@ -111,6 +113,7 @@ groups:
       - record: instance:onlink_paths_broken
         expr: instance:onlink_pair_faults:most{kind=~"blocked|one_way|guard_drops"}
       # One series for each cause: a host, or else a pair. A series without peer has the number of peers.
+      # A firewall may hide a host from Prometheus too, so a host that is down also explains the faults of its pairs.
       - record: instance:onlink_pair_faults:cause
         expr: |-
           max without (peer) (
@@ -123,6 +126,8 @@ groups:
           unless on (job, peer, kind) instance:onlink_pair_faults:most
           unless on (job, instance) instance:onlink_paths_broken
           unless on (job, peer) instance:onlink_paths_broken
+          unless on (job, peer) label_replace(
+            instance:onlink_name and on (job, instance) instance:onlink_down, "peer", "$1", "node", "(.*)")
       # For the dashboards: the bad paths of each host, and the share of its paths that work, or -1 while it is down.
       - record: instance:onlink_paths_bad
         expr: sum by (job, instance) (onlink_paths{verdict!~"ok|not_probed"})
@@ -496,11 +501,11 @@ groups:
           description: '{{ $labels.instance }} runs with insecure set. Anyone who reaches its gossip port can change its routes. First: onlink config'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkUnsealed.md
       - alert: OnlinkHostObstacle
-        # A firewall that cuts the host off raises a critical alert, which is enough.
+        # An obstacle that breaks a path raises a critical alert, which is enough.
         expr: |-
           onlink_host_obstacles > 0
-          unless (onlink_host_obstacles{kind=~"firewall_input|rp_filter|source"}
-            and on (job, instance) (instance:onlink_paths_broken or instance:onlink_alone))
+          unless (onlink_host_obstacles{kind=~"firewall_input|rp_filter|source|shadowed"}
+            and on (job, instance) (instance:onlink_pair_faults:cause{kind=~"blocked|one_way|guard_drops"} or instance:onlink_alone))
         for: 15m
         labels:
           severity: warning
@@ -554,9 +559,10 @@ groups:
           description: '{{ $labels.instance }} has joined, but finds no free subnet, so it has no traffic with the mesh. First: onlink status on that host.'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkNoSubnet.md
       - alert: OnlinkSubnetsLow
+        # This warning and the next one do not begin after the critical alert of an empty pool, but they go on beside it.
         expr: |-
-          min by (job, range) (onlink_pool_free{kind="subnets"} <= 0.1 * (onlink_pool_size > 1))
-          unless on (job) instance:onlink_without_subnet
+          min by (job, range) (onlink_pool_free{kind="subnets"} <= round(0.1 * (onlink_pool_size > 1)))
+          unless on (job) (instance:onlink_without_subnet unless on (job) ALERTS{alertname="OnlinkSubnetsLow", alertstate="firing"})
         for: 15m
         labels:
           severity: warning
@@ -566,8 +572,10 @@ groups:
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkSubnetsLow.md
       - alert: OnlinkAddressesLow
         expr: |-
-          min by (job, instance, range) (onlink_pool_free{kind="addresses"} <= 0.1 * (onlink_pool_size > 1))
-          unless on (job, instance) onlink_problems{code="workload"}
+          min by (job, instance, range) (onlink_pool_free{kind="addresses"} <= round(0.1 * (onlink_pool_size > 1)))
+          unless on (job, instance) (
+            onlink_pool_free{kind="addresses"} == 0 and on (job, instance) onlink_problems{code="workload"}
+            unless on (job, instance) ALERTS{alertname="OnlinkAddressesLow", alertstate="firing"})
         for: 15m
         labels:
           severity: warning
@@ -595,10 +603,16 @@ groups:
           onlink_problems > 0
           unless on (job, instance) instance:onlink_stranger
           unless (
-            onlink_problems{code=~"peer_silent|isolated|no_seed|wrong_key|starting|no_subnet|claim|own_claim|name_in_use|no_tunnel|indirect_only|no_keys|not_encrypted|guard_drops|lossy|black_hole"}
-            and on (job) (
-              instance:onlink_alone
-              or ALERTS{alertname=~"Onlink(Agent(Down|Alone)|CutOff|MembersInconsistent|KeyLeftBehind|NoSubnet|SubnetContested|ClaimRejected|Path.*|NotEncrypted)"}))
+            onlink_problems{code=~"peer_silent|isolated|no_seed"} and on (job) (
+              instance:onlink_alone or ALERTS{alertname=~"Onlink(AgentDown|AgentAlone|CutOff|MembersInconsistent|KeyLeftBehind)"}))
+          unless (onlink_problems{code="no_subnet"} and on (job) instance:onlink_without_subnet)
+          unless (
+            onlink_problems{code=~"claim|own_claim|name_in_use"} and on (job) ALERTS{alertname=~"Onlink(SubnetContested|ClaimRejected)"})
+          unless (
+            onlink_problems{code=~"no_tunnel|indirect_only|no_keys|not_encrypted|guard_drops|lossy|black_hole"}
+            and on (job, instance) instance:onlink_pair_faults:count)
+          unless (
+            onlink_problems{code=~"starting|wrong_key"} and on (job, instance) ALERTS{alertname=~"Onlink(AgentAlone|CutOff)"})
           unless (
             onlink_problems{code=~"loop_hangs|kernel|route_conflict|key_file|access|no_probes"}
             and on (job, instance) ALERTS{alertname=~"Onlink(Reconcile.*|TunnelDown|RoutesMissing|RouteConflict|KeyFileBad|AccessMissing|GuardMissing|ProbesDown)"})

@@ -1678,7 +1678,7 @@ tests:
     input_series:
       - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
       - { series: 'onlink_pool_size{job="onlink", instance="a", kind="subnets", range="10.50.0.0/16"}', values: '256x60' }
-      - { series: 'onlink_pool_free{job="onlink", instance="a", kind="subnets", range="10.50.0.0/16"}', values: '26x60' }
+      - { series: 'onlink_pool_free{job="onlink", instance="a", kind="subnets", range="10.50.0.0/16"}', values: '27x60' }
     promql_expr_test:
       - eval_time: 20m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
@@ -1751,3 +1751,36 @@ tests:
       - eval_time: 6m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
+  - name: OnlinkAgentDown fires in a mesh of two while a stranger answers, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '0x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x60' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x60' }
+      - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '5x60' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x60' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k2"}', values: '1x60' }
+      - { series: 'onlink_host_gone{job="onlink", instance="a", node="b"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a", code="isolated"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 16m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="b"}', value: 1 }
+  - name: OnlinkAgentDown fires alone for a host whose firewall also blocks Prometheus
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="c"}', values: '0x60' }
+      - { series: 'onlink_paths{job="onlink", instance="a", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="c", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a", code="no_tunnel"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="b", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="b", peer="c", verdict="one_way"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="b", code="no_tunnel"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 7m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="c"}', value: 1 }

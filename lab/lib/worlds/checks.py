@@ -140,8 +140,11 @@ def status(mesh: Mesh, step: Step) -> Iterator[str]:
     """while all packets pass, `status --check` is ok"""
     if any(host.node.stopped or host.node.deaf for host in mesh.live()):
         return
+    nodes = mesh.model.nodes.values()
     for host in mesh.judged():
-        if not host.is_ok():
+        # A host that has lost all its lasting peers rightly has an error.
+        lasting = [node for node in nodes if node.live and not node.ephemeral and node is not host.node]
+        if not host.is_ok() and (lasting or not any(node.missed for node in nodes)):
             problems = re.findall(r"(?m)^problem +(.*)", host.ask("/v1/status")[1]) or ["not ok"]
             yield from (f"{host.name}: {one}" for one in problems if not (mesh.world.loss and "probes are lost" in one))
 

@@ -85,10 +85,14 @@
         - onlink_grants | bool and not hostvars[onlink_authority].onlink_host.retired | default(false)
         - (onlink_address.stdout | default('{}', true) | from_json).name | default('') == onlink_new_name
 
+# Another host that is off, or that gets no subnet, must not fail this one.
 - name: Check the status
   ansible.builtin.command: onlink status --check
   register: onlink_check
-  until: onlink_check.rc == 0
+  failed_when: >-
+    onlink_check.rc != 0 and (onlink_check.stdout is not search('(?m)^problem ')
+    or onlink_check.stdout is search('(?m)^problem +(?! |no subnet is chosen yet on |this host has lost [^ ]+, its only)'))
+  until: onlink_check is not failed
   retries: 20
   delay: 3
   changed_when: false

@@ -78,13 +78,14 @@ record MissingHosts(Status status, Collection<Advertisement> known, Map<NodeName
         boolean one = gone.size() == 1;
         String forGood = one ? "if it is gone for good" : "if they are gone for good";
         String forget = forGood + ", run 'onlink forget'" + (forgetsHere ? "" : " on the authority's host");
-        if (one && known.isEmpty()) {
+        boolean lostAll = known.stream().allMatch(Advertisement::isEphemeral);
+        if (lostAll && one) {
             return Code.ISOLATED
                     .error("this host has lost " + gone.get(0) + ", its only lasting peer: either this host's network"
                             + " has failed, or " + gone.get(0) + " is down")
                     .advise(OWN_NETWORK + ". If that works, check " + gone.get(0) + "; " + forget);
         }
-        if (!one && known.stream().allMatch(Advertisement::isEphemeral)) {
+        if (lostAll) {
             return Code.ISOLATED
                     .error("this host has lost all its lasting peers, so it is probably cut off: " + Problem.some(gone))
                     .advise(OWN_NETWORK + ". If that works, check those hosts; " + forget);

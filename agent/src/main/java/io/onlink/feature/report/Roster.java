@@ -100,7 +100,10 @@ public final class Roster implements Subsystem {
     @Override
     public void measure(Readings to) {
         if (isComplete()) {
-            gone().stream().limit(MAX_SERIES).forEach(host -> to.set(Metric.HOST_GONE, 1, host.text()));
+            gone().stream()
+                    .filter(host -> !register.isSaidToHaveLeft(host))
+                    .limit(MAX_SERIES)
+                    .forEach(host -> to.set(Metric.HOST_GONE, 1, host.text()));
         }
         missing.withoutSubnet(System.nanoTime()).stream()
                 .limit(MAX_SERIES)

@@ -61,7 +61,7 @@ class MissingHostsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             b                 | c   | \\[note c is gone
-            b-ephemeral       | c   | \\[note c is gone
+            b-ephemeral       | c   | \\[error this host has lost c, its only lasting peer
             b                 | c d | \\[note c, d are gone
             ''                | c   | \\[error .*network has failed, or c is down; check this host's network
             ''                | b c | \\[error .*cut off: b, c; check this host's network.*onlink forget
