@@ -122,7 +122,8 @@ public enum Setting {
             "node-ip:5115 on all hosts, if one Prometheus monitors the mesh. Anyone who reaches that address can read the pages."),
     METRICS_PEER_SERIES(
             Form.one("COUNT", "peers", "auto"),
-            "Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, only the worst ones have. auto is 128.",
+            "Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, only the worst"
+                    + " ones have. auto is 128.",
             "Leave it at auto. A mesh of n nodes has about 10 n^2 such time series, and Prometheus must store them."),
     TUNNEL(
             Form.one("NAME", "", "tunl0"),

@@ -40,7 +40,7 @@ public record Denial(Flow flow, Optional<NodeName> sender, AccessRule rule) {
                 .toList();
     }
 
-    /** Returns the packets of the {@code count} missing rules that have denied most of them, by the text of the rule. */
+    /** Returns the {@code count} missing rules with the most denied packets, and the number of those packets. */
     static Map<String, Long> mostFrequent(DenialLog log, AccessPolicy policy, Senders senders, int count) {
         Map<String, Long> byRule = new TreeMap<>();
         log.packets().forEach((flow, packets) -> {

@@ -174,7 +174,7 @@ public final class AutoSubnet implements Subsystem {
         status = report.status();
     }
 
-    /** Exports how many more hosts like this one can join. A reserved subnet is free, because a new host may take it. */
+    /** Exports how many more hosts like this one can join. A new host may take a reserved subnet, so that is free. */
     @Override
     public void measure(Readings to) {
         Status now = status;

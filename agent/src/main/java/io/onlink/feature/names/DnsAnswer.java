@@ -20,7 +20,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * What a name server says about the IPv4 addresses of a name (RFC 1035 section 4.1). Java's own lookups cannot choose their server.
+ * What a name server says about the IPv4 addresses of a name (RFC 1035 section 4.1). Java's own lookups
+ * cannot choose their server.
  *
  * @param code the response code, or -1 without a valid answer
  */
@@ -83,7 +84,7 @@ public record DnsAnswer(int code, List<Ip> addresses) {
         return code == NO_ERROR || code == NAME_ERROR;
     }
 
-    /** The position is at the end of the question. dnsmasq writes the name of each record as a pointer to that question. */
+    /** The position is at the end of the question. dnsmasq writes each record's name as a pointer to it. */
     private static List<Ip> addresses(ByteBuffer message) {
         List<Ip> addresses = new ArrayList<>();
         for (int left = message.getShort(6);

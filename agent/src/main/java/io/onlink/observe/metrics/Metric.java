@@ -339,7 +339,7 @@ public enum Metric {
     SERVICE_LOST(
             Type.GAUGE,
             "onlink_service_lost",
-            "1 for an hour after a service has lost its last instance without a drain, with that instance's host; up to 32",
+            "1 for an hour after a service has lost its last instance without a drain, with its host; up to 32",
             Label.open("name"),
             Label.open("node")),
     DNS_LOOKUPS(
