@@ -76,7 +76,7 @@ groups:
           - sum by (job) (
             increase(onlink_convergence_duration_seconds_bucket{kind="join", le=~"5([.]0)?"}[30m])
             or increase(onlink_convergence_duration_seconds_bucket{kind="leave", le=~"10([.]0)?"}[30m]))
-      # The faults of each pair of hosts, by their kind.
+      # The faults of each pair of hosts, by their kind. The mean loss stays high after an outage, but not the loss.
       - record: instance:onlink_pair_faults
         expr: |-
           group by (job, instance, peer, kind) (
@@ -87,7 +87,7 @@ groups:
             or label_replace(onlink_peer_relay == 1, "kind", "relayed", "", "")
             or label_replace(onlink_peer_encryption{state=~"negotiating|blocked|refused|failed"} == 1, "kind", "plain", "", "")
             or label_replace(
-              avg_over_time(onlink_peer_probe_loss_ratio[5m]) > 0.2
+              avg_over_time(onlink_peer_probe_loss_ratio[5m]) > 0.2 and onlink_peer_probe_loss_ratio > 0.1
               and on (job, instance, peer) onlink_peer_verdict{verdict=~"ok|lossy"}, "kind", "lossy", "", ""))
       # The number of these faults on each host. It also covers the peers that have no series of their own.
       - record: instance:onlink_pair_faults:count
