@@ -76,7 +76,9 @@ class PeerMetricsTest {
                         "onlink_paths{verdict=\"ok\"} 1.0",
                         "onlink_paths{verdict=\"one_way\"} 1.0",
                         "onlink_paths{verdict=\"black_hole\"} 0.0")
-                .noneMatch(line -> line.startsWith("onlink_peer_verdict{"));
+                .filteredOn(line -> line.startsWith("onlink_peer_verdict{"))
+                .as("the limit also bounds the peers with a fault")
+                .hasSize(1);
     }
 
     @Test
