@@ -28,6 +28,7 @@
         <include>deploy/networkmanager/*</include>
         <include>deploy/systemd/**</include>
         <include>grafana/README.md</include>
+        <include>grafana/alertmanager.yml</include>
         <include>grafana/alerts/*.rules.yml</include>
         <include>grafana/dashboards/*</include>
         <include>grafana/preview/README.md</include>
