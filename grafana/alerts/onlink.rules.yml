@@ -262,10 +262,10 @@ groups:
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkCutOff.md
       - alert: OnlinkMemberFlapping
         # After an outage many hosts return, each once: the counter changes at one or two scrapes. A flapping host changes
-        # it at many scrapes.
+        # it at many scrapes. A restart of the agent changes it too, but does not count.
         expr: |-
           increase(onlink_member_events_total{event="flap"}[15m]) > 3
-          and changes(onlink_member_events_total{event="flap"}[15m]) > 3
+          and changes(onlink_member_events_total{event="flap"}[15m]) - resets(onlink_member_events_total{event="flap"}[15m]) > 3
           unless on (job, instance) min_over_time(up{job=~"onlink.*"}[20m]) == 0
           unless on (job, instance) max_over_time(onlink_members_guarded[20m]) > 0
         for: 0m

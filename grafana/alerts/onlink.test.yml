@@ -493,6 +493,13 @@ tests:
       - { eval_time: 6m, expr: ALERTS, exp_samples: [] }
       - { eval_time: 12m, expr: ALERTS, exp_samples: [] }
       - { eval_time: 20m, expr: ALERTS, exp_samples: [] }
+  - name: OnlinkMemberFlapping takes no restart of the agent for a fourth return
+    interval: 14s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x100' }
+      - { series: 'onlink_member_events_total{job="onlink", instance="a", event="flap"}', values: '0x40 1x5 2x5 3x5 0x40' }
+    promql_expr_test:
+      - { eval_time: 16m10s, expr: 'ALERTS{alertname="OnlinkMemberFlapping"}', exp_samples: [] }
   - name: OnlinkMemberFlapping fires for one host that returns every three minutes, scraped once a minute
     interval: 1m
     input_series:

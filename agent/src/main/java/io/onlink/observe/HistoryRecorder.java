@@ -10,6 +10,7 @@ import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.LinkPlan;
+import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Route;
 import io.onlink.observe.history.ChangeAttribution;
@@ -90,7 +91,7 @@ public final class HistoryRecorder {
         if (report.result() == null) {
             return;
         }
-        peers(report.result().view(), now);
+        peers(report.result().view(), report.peers(), now);
         if (report.status().viewComplete()) {
             previous.clear();
         }
@@ -118,7 +119,7 @@ public final class HistoryRecorder {
         isolated = now;
     }
 
-    private void peers(PeerView view, long now) {
+    private void peers(PeerView view, PeerIndex agents, long now) {
         events.forgetOld(now);
         List<Peer> gone = new ArrayList<>();
         int joined = 0;
@@ -137,7 +138,7 @@ public final class HistoryRecorder {
                     && known.subnets().containsAll(peer.subnets())) {
                 continue;
             }
-            events.joined(peer.name());
+            events.joined(peer.name(), agents.agentOf(peer));
             if (++joined <= MAX_JOINED) {
                 compare(null, peer);
             }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.DrivenAgent;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.observe.history.ChangeAttribution;
 import io.onlink.observe.history.History;
@@ -14,10 +16,13 @@ import io.onlink.observe.history.HistoryEvent;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The texts of {@code onlink history}. */
 class HistoryRecorderTest {
@@ -78,6 +83,24 @@ class HistoryRecorderTest {
         step(0.1);
         gossip(B + "\n" + C);
         assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 4L, "leave", 1L, "fail", 1L, "flap", 1L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "2, 0"})
+    void shortLivedHostFlapsOnlyIfItsAgentReturns(long otherRun, long flaps) throws InterruptedException {
+        Advertisement first = Claims.ephemeral(B);
+        Run run = new Run(first.boot() + otherRun, 2, 5114, "test", Optional.empty());
+        step(0);
+        driven.events.gossip(new MembershipSnapshot(List.of(first, Claims.one(C)), Set.of(), List.of(), true));
+        step(0.1);
+        gossip(C);
+        answered(B, Reachability.NO_ANSWER);
+        step(0.1);
+
+        Advertisement second = new Advertisement(first.name(), run, first.claim(), first.capabilities());
+        driven.events.gossip(new MembershipSnapshot(List.of(second, Claims.one(C)), Set.of(), List.of(), true));
+        step(0.1);
+        assertThat(recorder.events().counts()).containsEntry("join", 3L).containsEntry("flap", flaps);
     }
 
     @Test
