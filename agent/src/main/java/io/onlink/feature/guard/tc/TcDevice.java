@@ -7,6 +7,8 @@ import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.rtnetlink.LinkMessage;
+import io.onlink.linux.rtnetlink.QdiscMessage;
+import io.onlink.linux.rtnetlink.TcUapi;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

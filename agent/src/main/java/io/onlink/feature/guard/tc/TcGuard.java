@@ -22,6 +22,8 @@ import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.rtnetlink.KernelMonitor;
+import io.onlink.linux.rtnetlink.QdiscMessage;
+import io.onlink.linux.rtnetlink.TcUapi;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

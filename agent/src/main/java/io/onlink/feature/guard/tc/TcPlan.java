@@ -5,6 +5,7 @@ import io.onlink.feature.guard.tc.FilterMessage.Slot;
 import io.onlink.feature.guard.tc.TcLayout.Wanted;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.MessageWriter;
+import io.onlink.linux.rtnetlink.QdiscMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,4 +1,4 @@
-package io.onlink.feature.guard.tc;
+package io.onlink.linux.rtnetlink;
 
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
@@ -13,14 +13,14 @@ import io.onlink.linux.netlink.Uapi;
  * @param kind such as clsact or fq_codel
  * @param handle always ffff: for clsact and ingress
  */
-record QdiscMessage(int device, String kind, int handle) {
+public record QdiscMessage(int device, String kind, int handle) {
     /** {@code sizeof(struct tcmsg)}. */
-    static final int TCMSG_BYTES = 20;
+    public static final int TCMSG_BYTES = 20;
 
     /** Longest kind accepted, in bytes ({@code IFNAMSIZ}). */
-    static final int MAX_KIND_BYTES = Uapi.IFNAMSIZ;
+    public static final int MAX_KIND_BYTES = Uapi.IFNAMSIZ;
 
-    static QdiscMessage decode(MessageReader message) throws NetlinkException {
+    public static QdiscMessage decode(MessageReader message) throws NetlinkException {
         AttributeReader attributes = message.attributes(TCMSG_BYTES);
         String kind = "";
         while (attributes.next()) {
@@ -30,22 +30,22 @@ record QdiscMessage(int device, String kind, int handle) {
     }
 
     /** Whether it can have filters for arriving packets. */
-    boolean takesIngressFilters() {
+    public boolean takesIngressFilters() {
         return handle == TcUapi.CLSACT_HANDLE && (kind.equals("clsact") || kind.equals("ingress"));
     }
 
     /** Requests the qdiscs of all devices. */
-    static void requestDump(MessageWriter writer) {
+    public static void requestDump(MessageWriter writer) {
         start(writer, TcUapi.RTM_GETQDISC, Uapi.NLM_F_DUMP, 0, 0).u32(0).u32(0);
     }
 
     /** Like {@code tc qdisc add dev DEVICE clsact}. */
-    static void writeClsact(MessageWriter writer, int device) {
+    public static void writeClsact(MessageWriter writer, int device) {
         clsact(writer, TcUapi.RTM_NEWQDISC, Uapi.NLM_F_CREATE | Uapi.NLM_F_EXCL, device);
     }
 
     /** Like {@code tc qdisc del dev DEVICE clsact}. Also deletes all its filters. */
-    static void writeDelete(MessageWriter writer, int device) {
+    public static void writeDelete(MessageWriter writer, int device) {
         clsact(writer, TcUapi.RTM_DELQDISC, 0, device);
     }
 
@@ -57,7 +57,7 @@ record QdiscMessage(int device, String kind, int handle) {
     }
 
     /** Writes the fields of {@code struct tcmsg} that precede {@code tcm_parent}. */
-    static MessageWriter start(MessageWriter writer, int type, int flags, int device, int handle) {
+    public static MessageWriter start(MessageWriter writer, int type, int flags, int device, int handle) {
         return writer.start(type, flags).u32(0).u32(device).u32(handle);
     }
 }
