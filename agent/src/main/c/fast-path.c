@@ -193,7 +193,7 @@ INLINE int enter(struct __sk_buff *skb, const bool tunnelled) {
   struct lease *found = bpf_map_lookup_elem(&leases, &my->headers);
   if (found) {
     my->lease = *found;
-    if (my->lease.until > now && my->details.size <= my->lease.max_size &&
+    if (my->lease.until > now && !my->details.special && my->details.size <= my->lease.max_size &&
         my->lease.seal == seal(generation, &my->headers, &my->lease)) {
       return use_lease(skb, tunnelled, my);
     }
@@ -203,7 +203,8 @@ INLINE int enter(struct __sk_buff *skb, const bool tunnelled) {
 
   if (!tunnelled) note_sender(&my->headers);
   const __u64 alive_until = agent->alive_until;
-  if (generation != 0 && now < alive_until && (found || bpf_get_prandom_u32() % TRIAL_RATE == 0)) {
+  if (my->details.special || generation == 0 || now >= alive_until) return NORMAL_PATH;
+  if (found || bpf_get_prandom_u32() % TRIAL_RATE == 0) {
     give_ticket(skb, my, generation, now, now + LEASE_NANOS < alive_until ? now + LEASE_NANOS : alive_until);
   }
   return NORMAL_PATH;

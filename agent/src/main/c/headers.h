@@ -43,7 +43,8 @@ struct details {
   __u32 length;    // This is the length of the inner packet. With segmentation offload, it covers many segments.
   __u32 size;      // This is the length of one inner packet on the wire.
   __u32 sequence;  // This is the sequence number of TCP, or zero.
-  __u32 id;        // This is the identification in the inner header.
+  __u16 id;        // This is the identification in the inner header.
+  __u16 special;   // Connection tracking has to see this segment, for example because it ends the connection.
 };
 
 // A packet gets these bytes in front of its TCP or UDP header. The padding aligns the IP headers.
@@ -88,7 +89,7 @@ INLINE void pull_headers(struct __sk_buff *skb) {
 }
 
 // Fills "to" and "details". Returns false for a packet that must take the normal path: only TCP and UDP in ordinary
-// IPv4 qualify. Connection tracking has to see each segment that opens or closes a connection.
+// IPv4 qualify.
 INLINE bool read_headers(struct __sk_buff *skb, const bool tunnelled, struct headers *to, struct details *details) {
   const __u32 inner_at = ETH_HLEN + (tunnelled ? IP_BYTES : 0);
   const void *start = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
@@ -101,9 +102,11 @@ INLINE bool read_headers(struct __sk_buff *skb, const bool tunnelled, struct hea
 
   __u32 transport_bytes = sizeof(struct udphdr);
   details->sequence = 0;
+  details->special = false;
   if (inner->protocol == IPPROTO_TCP) {
     const struct tcphdr *tcp = transport;
-    if ((void *)(tcp + 1) > end || tcp->syn || tcp->fin || tcp->rst || tcp->urg || !tcp->ack) return false;
+    if ((void *)(tcp + 1) > end) return false;
+    details->special = tcp->syn | tcp->fin | tcp->rst | tcp->urg | !tcp->ack;
     transport_bytes = 4 * tcp->doff;
     details->sequence = tcp->seq;
   } else if (inner->protocol != IPPROTO_UDP) {
