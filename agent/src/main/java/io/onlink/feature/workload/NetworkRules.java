@@ -12,6 +12,7 @@ import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
+import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.rtnetlink.BridgePort;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +35,17 @@ public final class NetworkRules implements AutoCloseable {
     private boolean natWritten;
     private boolean natRemoved;
     private boolean forwardRemoved;
+    private NftTable addition = NftTable.EMPTY;
 
     /** Changes nothing yet. */
     public NetworkRules(Config config, TunnelSettings links) {
         this.config = config;
         this.links = links;
+    }
+
+    /** Sets further rules for the table of the masquerading. Call it before the table is first written. */
+    void addToNat(NftTable rules) {
+        addition = rules;
     }
 
     /** What {@code masquerade} translates on a host with these links. */
@@ -91,7 +98,7 @@ public final class NetworkRules implements AutoCloseable {
         NatScope now = scope(all);
         if (nat == null || !now.equals(scope)) {
             closeNat();
-            nat = new NatTable(now);
+            nat = new NatTable(now, addition);
             scope = now;
         }
         boolean deleted = natWritten && !nat.exists();

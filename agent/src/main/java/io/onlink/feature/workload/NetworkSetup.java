@@ -8,6 +8,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
+import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.rtnetlink.BridgeAddress;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.File;
@@ -83,6 +84,11 @@ public final class NetworkSetup implements AutoCloseable {
                 watched,
                 directory.toFile(),
                 directory.resolve(CniFiles.CONFLIST).toFile()));
+    }
+
+    /** Sets further rules for the table of the masquerading. Call it before the first {@link #apply}. */
+    void addToNat(NftTable addition) {
+        rules.addToNat(addition);
     }
 
     /** Changes when a file or a sysctl changes that {@link #apply} depends on, and of which the kernel sends no notification. */

@@ -13,6 +13,7 @@ import io.onlink.feature.Subsystem;
 import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.ChangeWatch;
 import io.onlink.linux.model.Change;
+import io.onlink.linux.nft.NftTable;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
@@ -71,6 +72,11 @@ public final class Workloads implements Subsystem {
         this.subnets = links.subnets();
         this.setup = new NetworkSetup(config, links, notes, () -> natRestored(history));
         this.problems = new ProblemLog(history);
+    }
+
+    /** Sets further rules for the table of the masquerading. Call it before the first pass. */
+    public void addToNat(NftTable rules) {
+        setup.addToNat(rules);
     }
 
     /** No repair is fast enough: the host resets a connection whose packet arrives while the table is missing. */

@@ -194,7 +194,7 @@ public final class NftBatch {
             if (!installed.sets().containsKey(set.name())) {
                 addSet(set);
             }
-            if (set.kind() != NftSet.Kind.LOG) {
+            if (set.kind().isContent()) {
                 changeElements(set, installed.sets().getOrDefault(set.name(), Set.of()), wanted);
             }
         });

@@ -308,7 +308,7 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Loads a property of the packet's connection ({@code NFT_CT_*}) into the first register. */
-    static NftExpression loadTracking(int key) {
+    public static NftExpression loadTracking(int key) {
         return new NftExpression(
                 "ct", message -> message.be32(NftUapi.NFTA_CT_KEY, key).be32(NftUapi.NFTA_CT_DREG, NftUapi.NFT_REG_1));
     }
@@ -331,7 +331,7 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** Ends the rule. {@code code} is {@code NF_*} or {@code NFT_*}; {@code chain} is empty unless it is a jump. */
-    static NftExpression verdict(int code, String chain) {
+    public static NftExpression verdict(int code, String chain) {
         return new NftExpression(
                 "immediate",
                 message -> message.be32(NftUapi.NFTA_IMMEDIATE_DREG, NftUapi.NFT_REG_VERDICT)

@@ -96,7 +96,7 @@ public final class NftReader {
             }
         }
         for (Map.Entry<NftSet, List<NftElement>> set : content.sets().entrySet()) {
-            if (set.getKey().kind() != NftSet.Kind.LOG
+            if (set.getKey().kind().isContent()
                     && !withoutCounters(set.getKey().name()).equals(new HashSet<>(set.getValue()))) {
                 return false;
             }

@@ -23,6 +23,8 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
 
     static final Duration LOG_TIMEOUT = Duration.ofMinutes(10);
 
+    static final Duration ACTIVE_TIMEOUT = Duration.ofSeconds(10);
+
     /** The maximum number of elements that rules can add. Later ones are not stored. */
     public static final int MAX_DYNAMIC = 1024;
 
@@ -51,7 +53,9 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
         FLOW6(IPV6, NftUapi.TYPE_INET_PROTOCOL),
         /** The same with the destination port. */
         FLOW4_AND_PORT(IPV4, NftUapi.TYPE_INET_PROTOCOL, NftUapi.TYPE_INET_SERVICE),
-        FLOW6_AND_PORT(IPV6, NftUapi.TYPE_INET_PROTOCOL, NftUapi.TYPE_INET_SERVICE);
+        FLOW6_AND_PORT(IPV6, NftUapi.TYPE_INET_PROTOCOL, NftUapi.TYPE_INET_SERVICE),
+        /** Source, destination, protocol, source port and destination port. */
+        CONNECTION4(IPV4, NftUapi.TYPE_INET_PROTOCOL, NftUapi.TYPE_INET_SERVICE, NftUapi.TYPE_INET_SERVICE);
 
         private final int type;
         private final int bytes;
@@ -82,12 +86,19 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
          */
         RECENT(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL),
         /** Keys that rules add. They expire {@link #LOG_TIMEOUT} after the last packet, and are no part of the table's content. */
-        LOG(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL);
+        LOG(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL),
+        /** These keys are like those of {@link #LOG}, but expire after {@link #ACTIVE_TIMEOUT}, and count nothing. */
+        ACTIVE(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL);
 
         private final int flags;
 
         Kind(int flags) {
             this.flags = flags;
+        }
+
+        /** Returns whether the elements are part of the table's content, which the agent compares and restores. */
+        boolean isContent() {
+            return this != LOG && this != ACTIVE;
         }
     }
 
@@ -106,12 +117,9 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
         }
         switch (kind) {
             case CHAINS -> message.be32(NftUapi.NFTA_SET_DATA_TYPE, NftUapi.NFT_DATA_VERDICT);
-            case RECENT, LOG -> {
-                byte[] timeout = ByteBuffer.allocate(Long.BYTES)
-                        .putLong((kind == Kind.LOG ? LOG_TIMEOUT : TIMEOUT).toMillis())
-                        .array();
-                message.bytes(NftUapi.NFTA_SET_TIMEOUT, timeout);
-            }
+            case RECENT -> writeTimeout(message, TIMEOUT);
+            case LOG -> writeTimeout(message, LOG_TIMEOUT);
+            case ACTIVE -> writeTimeout(message, ACTIVE_TIMEOUT);
             case PLAIN, PREFIXES, COUNTERS -> {
                 // No further attributes.
             }
@@ -134,6 +142,12 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
                 .be32(NftUapi.NFTA_SET_KEY_LEN, ADDRESS_BYTES)
                 .be32(NftUapi.NFTA_SET_ID, id)
                 .bytes(NftUapi.NFTA_SET_USERDATA, keyByteOrder(NftUapi.BYTEORDER_BIG_ENDIAN));
+    }
+
+    private static void writeTimeout(MessageWriter message, Duration timeout) {
+        message.bytes(
+                NftUapi.NFTA_SET_TIMEOUT,
+                ByteBuffer.allocate(Long.BYTES).putLong(timeout.toMillis()).array());
     }
 
     private static byte[] keyByteOrder(int order) {

@@ -21,6 +21,8 @@ public record NftTable(
         Map<NftSet, List<NftElement>> sets,
         List<NftRule> rules,
         Map<String, Long> counters) {
+    public static final NftTable EMPTY = new NftTable(List.of(), List.of(), Map.of(), List.of(), Map.of());
+
     /**
      * What a table in the kernel has besides rules and counters.
      *

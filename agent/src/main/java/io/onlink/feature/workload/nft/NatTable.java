@@ -15,11 +15,13 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.nft.NftBatch;
 import io.onlink.linux.nft.NftChain;
+import io.onlink.linux.nft.NftElement;
 import io.onlink.linux.nft.NftExpression;
 import io.onlink.linux.nft.NftExpression.Comparison;
 import io.onlink.linux.nft.NftMatch;
 import io.onlink.linux.nft.NftReader;
 import io.onlink.linux.nft.NftRule;
+import io.onlink.linux.nft.NftSet;
 import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.nft.NftUapi;
 import io.onlink.linux.nft.OwnedTable;
@@ -49,6 +51,9 @@ import java.util.stream.Stream;
  */
 public final class NatTable implements AutoCloseable {
     public static final String NAME = TableNames.NAT;
+
+    /** Each forwarded packet passes this chain. */
+    public static final NftChain FORWARDED = MssClamp.FORWARD;
 
     /** Before {@code srcnat} (100), which runtimes and firewalls use: only the first translation counts. */
     private static final int PRIORITY = 90;
@@ -91,14 +96,20 @@ public final class NatTable implements AutoCloseable {
 
     /** Connects to nf_tables in the calling thread's network namespace. Changes nothing. */
     public NatTable(NatScope scope) throws KernelException {
+        this(scope, NftTable.EMPTY);
+    }
+
+    /** The table also gets the sets and rules of {@code addition}. Those rules come first in their chains. */
+    public NatTable(NatScope scope, NftTable addition) throws KernelException {
         this.scope = scope;
         connection = OwnedTable.connect(MAX_TRANSACTION_BYTES);
         table = OwnedTable.of(connection, NAME);
-        content = content(rules(scope));
+        content = content(
+                Stream.concat(addition.rules().stream(), rules(scope).stream()).toList(), addition.sets());
     }
 
     /** Only chains with rules exist. Even an empty base chain costs each packet time. */
-    private static NftTable content(List<NftRule> rules) {
+    private static NftTable content(List<NftRule> rules, Map<NftSet, List<NftElement>> sets) {
         Set<String> chains = rules.stream().map(NftRule::chain).collect(Collectors.toCollection(LinkedHashSet::new));
         // Rules lead there also on a host that has no subnet yet.
         chains.add(AS_TUNNEL);
@@ -110,7 +121,7 @@ public final class NatTable implements AutoCloseable {
                 .filter(chain -> chains.contains(chain.name()))
                 .toList();
         baseChains.forEach(chain -> chains.remove(chain.name()));
-        return new NftTable(baseChains, List.copyOf(chains), Map.of(), rules, Map.of());
+        return new NftTable(baseChains, List.copyOf(chains), sets, rules, Map.of());
     }
 
     private static List<NftRule> rules(NatScope scope) {
