@@ -42,11 +42,22 @@ public final class Xfrm implements EspKernel, AutoCloseable {
 
     private final NetlinkConnection connection;
 
+    private PolicyListener listener = () -> {};
+
+    /** This listener is called after each new or changed policy, before the change is reported as done. */
+    public interface PolicyListener {
+        void policyWritten() throws KernelException;
+    }
+
     private Xfrm(NetlinkConnection connection) {
         this.connection = connection;
         // Other programs write 0 or their process id.
         this.sender = ~connection.port() | Integer.MIN_VALUE;
         connection.request().sender(sender);
+    }
+
+    public void onPolicy(PolicyListener next) {
+        listener = next;
     }
 
     /** Fails if the kernel has no xfrm_user. */
@@ -208,12 +219,14 @@ public final class Xfrm implements EspKernel, AutoCloseable {
     public void add(EspPolicy policy) throws KernelException {
         PolicyMessage.write(connection.request(), XfrmUapi.XFRM_MSG_NEWPOLICY, policy);
         execute("add an IPsec policy", 0);
+        listener.policyWritten();
     }
 
     @Override
     public void replace(EspPolicy policy) throws KernelException {
         PolicyMessage.write(connection.request(), XfrmUapi.XFRM_MSG_UPDPOLICY, policy);
         execute("replace an IPsec policy", 0);
+        listener.policyWritten();
     }
 
     @Override

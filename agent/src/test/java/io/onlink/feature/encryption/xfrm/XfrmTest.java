@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,20 @@ class XfrmTest {
                 xfrm.delete(VTI);
                 xfrm.delete(VTI);
                 assertThat(xfrm.policies()).containsExactly(FOU);
+            }
+        });
+    }
+
+    @Test
+    void listenerHearsOfEachPolicyOnceTheKernelHasIt() throws Exception {
+        inside(() -> {
+            try (Xfrm xfrm = Xfrm.open()) {
+                EspPolicy blocking = new EspPolicy(FOU.selector(), FOU.template(), true);
+                List<List<EspPolicy>> heard = new ArrayList<>();
+                xfrm.onPolicy(() -> heard.add(xfrm.policies()));
+                xfrm.add(blocking);
+                xfrm.replace(FOU);
+                assertThat(heard).containsExactly(List.of(blocking), List.of(FOU));
             }
         });
     }
