@@ -18,7 +18,9 @@ import io.onlink.core.status.Progress;
 import io.onlink.feature.Subsystems;
 import io.onlink.feature.address.PublicAddress;
 import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.guard.PacketGuard;
+import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.hostcheck.HostChecks;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.NameService;
@@ -39,6 +41,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -108,8 +111,7 @@ public final class ControlApi implements AutoCloseable {
         metrics.add(to -> status().causes().stream()
                 .filter(problem -> !problem.isNote())
                 .forEach(error -> to.add(Metric.PROBLEMS, 1, error.code().label())));
-        TrafficRates rates = new TrafficRates(() ->
-                subsystems.find(PacketGuard.class).map(PacketGuard::traffic).orElse(Map.of()));
+        TrafficRates rates = new TrafficRates(this::traffic);
         List<Endpoint> own = List.of(
                 new Endpoint("GET", "/livez", true, this::live),
                 new Endpoint("GET", "/readyz?strict", true, this::strictlyReady),
@@ -287,8 +289,24 @@ public final class ControlApi implements AutoCloseable {
         return subsystems.find(Workloads.class).flatMap(Workloads::page);
     }
 
+    /** Returns the traffic with each peer that the packet guard counts, with that of the fast path. */
+    private Map<Ipv4, GuardCounts.Traffic> traffic() {
+        Map<Ipv4, GuardCounts.Traffic> all = new HashMap<>(
+                subsystems.find(PacketGuard.class).map(PacketGuard::traffic).orElse(Map.of()));
+        subsystems
+                .find(FastPath.class)
+                .ifPresent(fast -> fast.traffic()
+                        .forEach((peer, more) -> all.computeIfPresent(peer, (key, normal) -> normal.plus(more))));
+        return all;
+    }
+
     private Response explain(String address, boolean json) {
-        return new Explanation(status(false), config.overlay(), workloads(), Explanation.kernel(config.tunnel()))
+        return new Explanation(
+                        status(false),
+                        config.overlay(),
+                        workloads(),
+                        subsystems.find(FastPath.class),
+                        Explanation.kernel(config.tunnel()))
                 .response(address, json);
     }
 

@@ -8,6 +8,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.workload.WorkloadPage;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -19,8 +20,14 @@ import java.util.Optional;
  * The output of {@code onlink explain ADDRESS}, described in docs/troubleshooting.md.
  *
  * @param workloads knows the containers of this host
+ * @param fastPath empty unless the setting {@code fast-path} is on
  */
-record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPage> workloads, Lookup lookup) {
+record Explanation(
+        NodeStatus status,
+        List<Prefix> overlay,
+        Optional<WorkloadPage> workloads,
+        Optional<FastPath> fastPath,
+        Lookup lookup) {
     /** Finds the link that the kernel sends packets to an address through. */
     interface Lookup {
         Optional<String> linkTo(Ip address) throws KernelException;
@@ -135,6 +142,7 @@ record Explanation(NodeStatus status, List<Prefix> overlay, Optional<WorkloadPag
         boolean whole = json || !peer.peer().hostAddress().behindNat();
         facts.put("route", subnet + (whole ? " " + route.words() : " dev " + route.link()));
         facts.put("carrier", route.carrier());
+        fastPath.ifPresent(fast -> facts.put("fast", fast.explain(peer, route)));
         if (route.mtu() > 0) {
             facts.put("mtu", route.mtu());
         }

@@ -33,8 +33,8 @@ public final class StatusPage {
                     .split(" "));
 
     /** The lines that the HTTP port does not show. */
-    private static final Set<String> PRIVATE =
-            Set.of("gossip seeds address subnet filter access carrier encrypt overlay lan dns host path".split(" "));
+    private static final Set<String> PRIVATE = Set.of(
+            "gossip seeds address subnet filter access carrier encrypt overlay lan dns fast host path".split(" "));
 
     /** More causes of one kind are shown as the first and a number. */
     private static final int MAX_ALIKE = 3;

@@ -4,6 +4,7 @@ import io.onlink.base.http.Response;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.feature.Subsystems;
+import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.workload.Workloads;
 import io.onlink.linux.model.Failure;
@@ -41,6 +42,8 @@ final class Leaving {
         // The agent stops probing the paths to its peers before it removes the routes. Otherwise it would still send
         // probes, and no IPsec policy would match them any more.
         subsystems.find(PathSubsystem.class).ifPresent(PathSubsystem::close);
+        // No lease of the fast path may outlast the routes.
+        subsystems.find(FastPath.class).ifPresent(FastPath::close);
         Response response = withdraw(reconciler);
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
         return response;

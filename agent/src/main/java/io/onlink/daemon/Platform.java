@@ -14,6 +14,7 @@ import io.onlink.feature.access.AccessControl;
 import io.onlink.feature.carrier.CarrierReport;
 import io.onlink.feature.carrier.UdpModule;
 import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostChecks;
 import io.onlink.feature.hostcheck.HostWatch;
@@ -88,11 +89,13 @@ public interface Platform {
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.fitTo(links.subnets(), startup.linux().dump());
         guard.onChange(shared.events()::kernelChanged);
-        List<Protection> access = new ArrayList<>();
+        Optional<FastPath> fastPath =
+                fastPath(startup, !guard.coversCarriers(), history).map(list::add);
+        List<Protection> first = new ArrayList<>(fastPath.stream().toList());
         Optional<AccessControl> rules = AccessControl.of(config, links.subnets(), guard.coversCarriers(), history);
         if (rules.isPresent()) {
             list.add(rules.get()).watchContainers(startup.linux().dump(), shared.events()::pathsChanged);
-            access.add(rules.get()
+            first.add(rules.get()
                     .protection(list.find(Services.class).orElseThrow().local()::running));
         }
         BootSettings.keep(config, links.subnets(), startup.memory().directory());
@@ -119,11 +122,13 @@ public interface Platform {
         Encryption.Loop loop = new Encryption.Loop(
                 paths::esp,
                 () -> shared.watchdog().passed("the encryption thread"),
-                () -> startup.keyProofs().isPending() || startup.exclusions().hasRemovedLately(System.nanoTime()));
+                () -> startup.keyProofs().isPending() || startup.exclusions().hasRemovedLately(System.nanoTime()),
+                fastPath.isPresent() ? fastPath.get()::endLeases : () -> {});
         Encryption encryption = list.add(new Encryption(config, links, esp, loop, history));
         list.add(paths);
         list.add(relaying);
-        list.add(new Workloads(config, links, startup.original(), history));
+        Workloads workloads = list.add(new Workloads(config, links, startup.original(), history));
+        fastPath.ifPresent(fast -> workloads.addToNat(fast.rules()));
         list.add(new NeighbourCheck());
         list.add(new LanReport(config, history));
         list.add(new CarrierReport(carriers, System::nanoTime, history));
@@ -145,11 +150,26 @@ public interface Platform {
                 history));
         return new Routing(
                 carriers,
-                Stream.of(access, encryption.protections(), guard.protections(), List.<Protection>of(relaying.relay()))
+                Stream.of(first, encryption.protections(), guard.protections(), List.<Protection>of(relaying.relay()))
                         .flatMap(List::stream)
                         .toList(),
                 paths::table,
                 paths,
                 paths);
+    }
+
+    /** Starts the fast path if the settings ask for it. In any case, the leases of an earlier run end here. */
+    private static Optional<FastPath> fastPath(Startup startup, boolean guardedByTc, History history)
+            throws KernelException {
+        if (!startup.config().fastPath()) {
+            FastPath.removeEarlierRun();
+            return Optional.empty();
+        }
+        return Optional.of(new FastPath(
+                startup.config(),
+                startup.links().nodeIp(),
+                guardedByTc,
+                startup.linux().dump(),
+                history));
     }
 }

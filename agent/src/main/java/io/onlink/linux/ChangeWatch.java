@@ -6,6 +6,7 @@ import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.nft.NftUapi;
+import io.onlink.linux.rtnetlink.TcUapi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,30 @@ public final class ChangeWatch implements AutoCloseable {
     private final List<NetlinkSocket> sockets = new ArrayList<>();
     private final LibC.Block ignored = new LibC.Block(1);
     private long dueAt;
+
+    private final List<Integer> routeGroups;
+    private final boolean watchesNftables;
+
+    public ChangeWatch() {
+        this(
+                List.of(
+                        Uapi.RTNLGRP_IPV4_ROUTE,
+                        Uapi.RTNLGRP_IPV4_RULE,
+                        Uapi.RTNLGRP_IPV6_ROUTE,
+                        Uapi.RTNLGRP_IPV6_RULE,
+                        Uapi.RTNLGRP_IPV6_NETCONF),
+                true);
+    }
+
+    private ChangeWatch(List<Integer> routeGroups, boolean watchesNftables) {
+        this.routeGroups = routeGroups;
+        this.watchesNftables = watchesNftables;
+    }
+
+    /** Returns a watch that looks only at the links, their qdiscs and their filters. */
+    public static ChangeWatch ofLinks() {
+        return new ChangeWatch(List.of(Uapi.RTNLGRP_LINK, TcUapi.RTNLGRP_TC), false);
+    }
 
     /**
      * Whether anything may have changed since the last call. That is true for the first call, which subscribes in the calling thread's
@@ -53,17 +78,14 @@ public final class ChangeWatch implements AutoCloseable {
         try {
             NetlinkSocket routes = NetlinkSocket.open(BUFFER_BYTES);
             sockets.add(routes);
-            for (int group : List.of(
-                    Uapi.RTNLGRP_IPV4_ROUTE,
-                    Uapi.RTNLGRP_IPV4_RULE,
-                    Uapi.RTNLGRP_IPV6_ROUTE,
-                    Uapi.RTNLGRP_IPV6_RULE,
-                    Uapi.RTNLGRP_IPV6_NETCONF)) {
+            for (int group : routeGroups) {
                 routes.join(group);
             }
-            NetlinkSocket filters = NetlinkSocket.open(Uapi.NETLINK_NETFILTER, BUFFER_BYTES);
-            sockets.add(filters);
-            filters.join(NftUapi.NFNLGRP_NFTABLES);
+            if (watchesNftables) {
+                NetlinkSocket filters = NetlinkSocket.open(Uapi.NETLINK_NETFILTER, BUFFER_BYTES);
+                sockets.add(filters);
+                filters.join(NftUapi.NFNLGRP_NFTABLES);
+            }
         } catch (KernelException e) {
             close();
         }

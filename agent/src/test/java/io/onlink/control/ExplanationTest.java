@@ -98,6 +98,7 @@ class ExplanationTest {
                 status.build(),
                 overlay,
                 Optional.empty(),
+                Optional.empty(),
                 address -> Optional.of(
                         address.family() == Family.IPV6
                                 ? "ol-gre6"

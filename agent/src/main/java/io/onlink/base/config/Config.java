@@ -163,6 +163,11 @@ public record Config(
         return text(Setting.DHCP).equals("true");
     }
 
+    /** Returns whether the fast path is wanted. */
+    public boolean fastPath() {
+        return text(Setting.FAST_PATH).equals("true");
+    }
+
     /** The settings that all hosts share with {@code shared-rules}; none without it. */
     public List<Setting> sharedRules() {
         return text(Setting.SHARED_RULES).equals("true")

@@ -51,6 +51,7 @@ final class CrossChecks {
         checkWorkloads();
         checkDns();
         checkDhcp();
+        var unused = values.one(Setting.FAST_PATH, ValueParser::bool, false);
         checkServices();
         checkAccess();
         checkPorts();

@@ -163,6 +163,11 @@ public enum Setting {
             Form.one("BOOLEAN", "", "false"),
             "Whether guests on the bridge get an IPv4 address from the upper half of the subnet, and their names. Containers then use the lower half. Needs dns and bridge.",
             "true on hosts with virtual machines."),
+    FAST_PATH(
+            Form.one("BOOLEAN", "", "false"),
+            "Whether eBPF programs let busy TCP and UDP connections between containers skip the bridge, netfilter and"
+                    + " the tunnel link. Needs Linux 6.1, bridge, masquerade and plain IPIP.",
+            "true if the CPU limits the traffic of containers, and no firewall rule counts or limits their packets."),
     SERVICE(
             Form.many("NAME", "", "none"),
             "A service that a program on this host offers; at most 32. On hosts with dns, NAME.onlink then leads to this host's address in the mesh.",

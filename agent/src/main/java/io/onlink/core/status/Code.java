@@ -139,6 +139,7 @@ public enum Code {
             NOT_ENCRYPTED),
     NOT_IN_EFFECT(
             Doctor.PASSES, "", "a setting asks for a carrier that some peer or family does not use", FIREWALL_INPUT),
+    FAST_PATH(Doctor.PASSES, "", "the setting `fast-path` is on, but all packets take the normal path"),
     LOSSY(Doctor.PASSES, "", "many probes are lost", CONNTRACK, NEIGHBOURS),
     BLACK_HOLE(Doctor.PASSES, "", "large packets are lost without an ICMP error");
 

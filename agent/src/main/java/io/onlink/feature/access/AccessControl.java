@@ -82,7 +82,8 @@ public final class AccessControl implements Subsystem {
         return Optional.of(new AccessControl(config, subnets, history));
     }
 
-    /** It has to come before all other protections. {@code running} gives the instances of services on this host. */
+    /** It has to come before IPsec and the guard.
+     * {@code running} gives the instances of services on this host. */
     public Protection protection(Supplier<List<Instance>> running) {
         reconciler.followInstances(running);
         return reconciler;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the sets of the access rules in step with the owners of the subnets. It must be the first protection of a pass.
+ * Keeps the sets of the access rules in step with the owners of the subnets. It must come before IPsec and the guard.
  *
  * <p>The packet guard admits both the old and the new owner of a subnet for a part of a pass. So a subnet leaves its sets before
  * that part, in {@link #widen}, and enters them after it, in {@link #narrow}. For the loop's thread.

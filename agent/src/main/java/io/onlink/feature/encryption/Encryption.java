@@ -116,8 +116,13 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
      * @param pairs takes the state of all pairs by node IP, after it has changed
      * @param alive called every few seconds while the thread runs
      * @param expelling whether a mesh key was deleted or a host removed lately. Hosts without routes then lose their IPsec keys at once
+     * @param policies must make sure that no later packet skips the new policy
      */
-    public record Loop(Consumer<Map<Ipv4, PairStatus>> pairs, Runnable alive, BooleanSupplier expelling) {}
+    public record Loop(
+            Consumer<Map<Ipv4, PairStatus>> pairs,
+            Runnable alive,
+            BooleanSupplier expelling,
+            Xfrm.PolicyListener policies) {}
 
     /** Takes over what a previous run has left, before the tunnel is set up. */
     public Encryption(Config config, TunnelSettings links, Support support, Loop loop, History history)
@@ -143,7 +148,8 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
                 ? new EncryptionThread(
                         port -> new EspSettings(nodeIp, wanted(config), features, port, shared, closed),
                         config.tunnel(),
-                        this)
+                        this,
+                        loop.policies)
                 : null;
     }
 

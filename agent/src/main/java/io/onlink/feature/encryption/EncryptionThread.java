@@ -84,12 +84,13 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
      *
      * @param settings given the port of the test socket
      */
-    EncryptionThread(IntFunction<EspSettings> settings, String tunnel, Listener listener)
+    EncryptionThread(IntFunction<EspSettings> settings, String tunnel, Listener listener, Xfrm.PolicyListener policies)
             throws KernelException, IOException {
         this.listener = listener;
         this.links = List.of(tunnel);
         try {
             Xfrm xfrm = resources.add(Xfrm.open());
+            xfrm.onPolicy(policies);
             events = resources.add(XfrmEvents.open(xfrm));
             segments = resources.add(Segmentation.open());
             // Not bound to the node IP: the kernel chooses the source of a test as it does for the tunnel.

@@ -10,6 +10,7 @@ import io.onlink.core.route.plan.LinkPlan;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.encryption.xfrm.Xfrm;
+import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.guard.GuardBackend;
 import io.onlink.feature.hostcheck.firewall.Firewall;
 import io.onlink.feature.path.RelayTable;
@@ -231,8 +232,13 @@ public class Cleanup {
         }
     }
 
-    /** Removes masquerading, relaying, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status. */
+    /**
+     * Removes the fast path, masquerading, relaying, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status.
+     */
     public static int workloads(AgentLocation agent) throws KernelException {
+        if (FastPath.remove()) {
+            System.out.println("removed: the programs of the fast path");
+        }
         if (NatTable.remove()) {
             System.out.println("removed: masquerading");
         }

@@ -123,7 +123,7 @@ public final class ProcFiles {
     }
 
     /** Whether a kernel release, such as 6.1.0-13-amd64, is at least that version. False if it cannot be parsed. */
-    static boolean isSince(String release, int major, int minor) {
+    public static boolean isSince(String release, int major, int minor) {
         Matcher version = VERSION.matcher(release);
         if (!version.lookingAt()) {
             return false;

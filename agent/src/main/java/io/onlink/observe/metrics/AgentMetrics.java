@@ -84,6 +84,7 @@ public final class AgentMetrics {
         Readings all = new Readings(limited ? List.of() : now, 0);
         all.set(Metric.PEER_SERIES_LIMITED, limited ? 1 : 0);
         readers.forEach(reader -> all.setAll(reader.read(all.peers(), maxWorst)));
+        readers.forEach(reader -> reader.source.complete(all));
         all.dropOtherPeers();
         return exposition().page(all, acceptHeader);
     }

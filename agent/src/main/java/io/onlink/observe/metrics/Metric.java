@@ -207,6 +207,11 @@ public enum Metric {
             "onlink_tunnel_overhead_bytes_total",
             "Bytes of outer headers in the underlay, 20 for each packet",
             Label.direction()),
+    FAST_PATH_PACKETS(
+            Type.COUNTER,
+            "onlink_fast_path_packets_total",
+            "Packets of the tunnel that took the fast path; the other counters of traffic include them",
+            Label.direction()),
     CARRIER_BYTES(
             Type.COUNTER,
             "onlink_carrier_bytes_total",

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -66,6 +67,12 @@ public final class Readings {
 
     public void add(Metric metric, double amount, String... labelValues) {
         series(metric).merge(metric.listed(labelValues), amount, Double::sum);
+    }
+
+    /** Returns the value of a series, or nothing if it has not been set. */
+    public OptionalDouble get(Metric metric, String... labelValues) {
+        Double value = series(metric).get(metric.listed(labelValues));
+        return value == null ? OptionalDouble.empty() : OptionalDouble.of(value);
     }
 
     /** Sets every series that the other has. */

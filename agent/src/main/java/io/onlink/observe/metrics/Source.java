@@ -12,4 +12,7 @@ public interface Source {
      * back for a burst. The failure is logged once.
      */
     void measure(Readings to) throws KernelException;
+
+    /** Corrects the values of other sources. It is called at each scrape, after all sources have been measured. */
+    default void complete(Readings all) {}
 }

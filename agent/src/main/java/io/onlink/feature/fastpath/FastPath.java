@@ -1,0 +1,322 @@
+package io.onlink.feature.fastpath;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.thread.Job;
+import io.onlink.base.thread.Resources;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.route.Protection;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Plan;
+import io.onlink.core.route.plan.SharedIpip;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PeerStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.Subsystem;
+import io.onlink.feature.guard.rules.GuardCounts.Traffic;
+import io.onlink.linux.bpf.BpfFilters;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
+import io.onlink.linux.nft.NftTable;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.ProblemLog;
+import io.onlink.observe.metrics.Readings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This class runs the fast path of the setting {@code fast-path}. Once a second, it checks the links and hands busy
+ * connections over. If anything fails, all packets take the normal path, and the status names the cause.
+ *
+ * <p>No lease may outlast a change of the routes, the packet guard, the access rules or the IPsec policies. So there
+ * are no leases during a pass of the loop, and {@link #endLeases} follows each change of a policy.
+ */
+public final class FastPath implements Subsystem, Protection {
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Path KERNEL_VERSION = Path.of("/proc/sys/kernel/version");
+    private static final Logger LOG = LoggerFactory.getLogger(FastPath.class);
+
+    private final Job job = new Job("onlink-fast-path", this::tick);
+    private final FastTraffic counted = new FastTraffic();
+    private final Resources resources = new Resources();
+    private final ProblemLog problems;
+    private final Ipv4 nodeIp;
+    private final String tunnel;
+
+    /** This field is null if the fast path cannot be used in this run. */
+    private final @Nullable Parts parts;
+
+    private volatile String uplink;
+    private volatile Placement placement = Placement.blocked("");
+    private volatile Plan plan = Plan.EMPTY;
+
+    /** This is the plan for which the counters of former peers were last deleted. Only the job's thread uses it. */
+    private Plan countedPlan = Plan.EMPTY;
+
+    private boolean closed;
+
+    private record Parts(Leases leases, NftTable rules, Attachments links, Handover handover) {}
+
+    /**
+     * Loads the programs, and replaces those of an earlier run. Call it before the first pass of the loop.
+     *
+     * @param guardedByTc whether the packet guard uses tc
+     */
+    public FastPath(Config config, Ipv4 nodeIp, boolean guardedByTc, Dump dump, History history) {
+        this.nodeIp = nodeIp;
+        this.tunnel = config.tunnel();
+        this.problems = new ProblemLog(history);
+        this.uplink = uplink(dump);
+        this.parts = load(config, guardedByTc);
+        if (parts == null || !updateLinks(parts)) {
+            removeEarlierRun();
+        }
+    }
+
+    private @Nullable Parts load(Config config, boolean guardedByTc) {
+        Optional<Problem> obstacle =
+                FastPathObstacles.find(config, guardedByTc, System.getProperty("os.version", ""), kernelVersion());
+        if (obstacle.isPresent()) {
+            problems.update(List.of(obstacle.get()));
+            return null;
+        }
+        try {
+            String bridge = config.bridge().orElseThrow();
+            Leases leases = resources.add(new Leases());
+            NftTable rules = LeaseRules.of(config.tunnel(), bridge);
+            LeaseRules.probe(rules);
+            return new Parts(
+                    leases,
+                    rules,
+                    resources.add(new Attachments(leases, config.tunnel(), bridge)),
+                    resources.add(new Handover()));
+        } catch (KernelException e) {
+            release();
+            problems.update(List.of(FastPathObstacles.refused(e)));
+            return null;
+        }
+    }
+
+    private static String kernelVersion() {
+        try {
+            return Files.readString(KERNEL_VERSION);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private String uplink(Dump dump) {
+        return dump.links().stream()
+                .filter(link -> link.addresses().stream()
+                        .anyMatch(address -> address.ip().equals(nodeIp)))
+                .map(Link::name)
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Removes the programs from all links, and returns whether there were any. */
+    public static boolean remove() throws KernelException {
+        try (BpfFilters filters = new BpfFilters()) {
+            return filters.detachAll();
+        }
+    }
+
+    /** Removes the programs of an earlier run. A failure is only logged, because their leases end by themselves. */
+    public static void removeEarlierRun() {
+        try {
+            if (remove()) {
+                LOG.info("removed the programs of the fast path");
+            }
+        } catch (KernelException e) {
+            LOG.warn(
+                    "cannot remove the programs of the fast path: {}; run 'onlink cleanup' while the agent is stopped",
+                    e.text());
+        }
+    }
+
+    /** Returns the rules that the table of the masquerading must also have. */
+    public NftTable rules() {
+        return parts == null ? NftTable.EMPTY : parts.rules;
+    }
+
+    /** A pass begins. This must be its first protection. */
+    @Override
+    public void ensure(Plan installed) throws KernelException {
+        if (parts != null) {
+            parts.leases.suspend();
+        }
+    }
+
+    @Override
+    public void afterPass(PassReport report) {
+        if (parts == null) {
+            return;
+        }
+        ReconcileResult result = report.result();
+        if (result != null) {
+            uplink = uplink(result.dump());
+            plan = result.plan();
+        }
+        try {
+            parts.leases.resume();
+        } catch (KernelException e) {
+            LOG.warn("{}", e.text());
+        }
+        job.runWithin(TICK);
+    }
+
+    /** Makes the next packet of each flow take the normal path. Any thread may call this. */
+    public void endLeases() throws KernelException {
+        if (parts != null) {
+            parts.leases.endAll();
+        }
+    }
+
+    /** A tick that fails does not extend the leases, so they end within {@link Leases#WITHOUT_AGENT}. */
+    private void tick() {
+        job.runWithin(TICK);
+        if (parts == null || !updateLinks(parts) || placement.uplink().isEmpty()) {
+            return;
+        }
+        try {
+            parts.handover.pass();
+            forgetFormerPeers(parts.leases);
+            parts.leases.keepAlive();
+            problems.update(List.of());
+        } catch (KernelException e) {
+            problems.update(List.of(FastPathObstacles.note(e.text())));
+        }
+    }
+
+    /** Returns false if the kernel has refused a change. */
+    private boolean updateLinks(Parts loaded) {
+        try {
+            placement = loaded.links.update(uplink, System.nanoTime());
+            if (placement.uplink().isEmpty()) {
+                problems.update(List.of(FastPathObstacles.note(placement.obstacle())));
+            }
+            return true;
+        } catch (KernelException e) {
+            problems.update(List.of(FastPathObstacles.refused(e)));
+            return false;
+        }
+    }
+
+    /** The programs have room for a limited number of peers, and an autoscaler uses ever new addresses. */
+    @SuppressWarnings("ReferenceEquality") // Most ticks follow no pass.
+    private void forgetFormerPeers(Leases leases) throws KernelException {
+        Plan present = plan;
+        if (present == countedPlan) {
+            return;
+        }
+        Set<Ipv4> endpoints = present.endpoints();
+        synchronized (counted) {
+            for (Map.Entry<Ipv4, Traffic> peer : leases.traffic().entrySet()) {
+                if (!endpoints.contains(peer.getKey())) {
+                    leases.forget(peer.getKey());
+                    counted.addFormerPeer(peer.getValue());
+                }
+            }
+        }
+        countedPlan = present;
+    }
+
+    /** Returns the fast packets since the agent's start, by the peer's node IP. The bytes include outer headers. */
+    public Map<Ipv4, Traffic> traffic() {
+        try {
+            return parts == null ? Map.of() : parts.leases.traffic();
+        } catch (KernelException e) {
+            LOG.warn("{}", e.text());
+            return Map.of();
+        }
+    }
+
+    @Override
+    public void complete(Readings all) {
+        if (parts != null) {
+            synchronized (counted) {
+                counted.addTo(all, traffic());
+            }
+        }
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        problems.current().forEach(to::problem);
+        if (!problems.current().isEmpty()) {
+            to.fact("fast", "not in use");
+            return;
+        }
+        Placement now = placement;
+        int containers = now.veths().size();
+        to.fact(
+                "fast",
+                "in use on " + uplink + " for " + containers + (containers == 1 ? " container; " : " containers; ")
+                        + packets(counted.total(traffic())));
+        if (!now.limited().isEmpty()) {
+            to.fact("fast", "not for " + Problem.some(now.limited()) + ", where another program uses tc");
+        }
+    }
+
+    /** Returns whether traffic with this peer can take the fast path, as a text for {@code onlink explain}. */
+    public String explain(PeerStatus peer, PeerStatus.Route route) {
+        if (!problems.current().isEmpty()) {
+            return "not in use; 'onlink status' says why";
+        }
+        if (!route.carrier().equals(SharedIpip.FORMAT.name()) || !route.link().equals(tunnel) || peer.isEncrypted()) {
+            return "not in use, because it carries only plain IPIP through " + tunnel;
+        }
+        return "in use for busy connections of containers; "
+                + packets(traffic().getOrDefault(peer.peer().nodeIp(), Traffic.NONE));
+    }
+
+    private static String packets(Traffic traffic) {
+        return traffic.transmitPackets() + " packets sent, " + traffic.receivePackets() + " received";
+    }
+
+    @Override
+    public void leave(boolean clean) {
+        close();
+        removeEarlierRun();
+    }
+
+    /** Ends the leases, and then corrects the tracked connections for the last time. */
+    @Override
+    public synchronized void close() {
+        if (closed || parts == null) {
+            return;
+        }
+        closed = true;
+        boolean stopped = job.stop();
+        try {
+            parts.leases.suspend();
+            if (stopped) {
+                parts.handover.pass();
+            }
+        } catch (KernelException e) {
+            LOG.warn("{}", e.text());
+        }
+        if (stopped) {
+            release();
+        }
+    }
+
+    private void release() {
+        try {
+            resources.close();
+        } catch (IOException e) {
+            LOG.warn("cannot release the fast path: {}", IoErrors.text(e));
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.onlink.feature.fastpath;
+
+import io.onlink.base.config.Config;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.netlink.Errno;
+import io.onlink.linux.rtnetlink.ProcFiles;
+import java.util.Optional;
+
+/** This class finds the reasons why the fast path cannot be used on a host, apart from those of its links. */
+final class FastPathObstacles {
+    private FastPathObstacles() {}
+
+    /**
+     * Returns the first reason in the settings or in the kernel's version.
+     *
+     * @param guardedByTc whether the packet guard uses tc
+     * @param release what {@code uname -r} prints, and {@code version} what {@code uname -v} prints
+     */
+    static Optional<Problem> find(Config config, boolean guardedByTc, String release, String version) {
+        if (!ProcFiles.isSince(release, 6, 1)) {
+            return Optional.of(note("it needs Linux 6.1, and this host has " + release));
+        }
+        if (version.contains("PREEMPT_RT")) {
+            return Optional.of(note("it is not safe on a real-time kernel (PREEMPT_RT)"));
+        }
+        if (config.bridge().isEmpty()) {
+            return Optional.of(note("it serves the containers on the bridge, and the setting bridge is empty"));
+        }
+        if (!config.masquerade()) {
+            return Optional.of(note("it needs the connection tracking of 'masquerade: true'"));
+        }
+        if (config.encrypt() == Config.Encrypt.REQUIRE) {
+            return Optional.of(note("it carries only plain IPIP, and this host has 'encrypt: require'"));
+        }
+        if (guardedByTc) {
+            return Optional.of(note("it needs the packet guard of nftables, and this host's guard uses tc"));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the note for a kernel that has refused the programs or the rules. */
+    static Problem refused(KernelException refusal) {
+        Problem note = note(refusal.text());
+        if (refusal.errno().equals(Errno.name(Errno.EPERM))) {
+            return note.advise("the agent needs the capability BPF and the system call bpf. 'onlink doctor --fix' gives"
+                    + " both to the service; a container needs '--cap-add BPF'");
+        }
+        return note.advise("the kernel needs cls_bpf, nft_numgen, and the labels of connection tracking");
+    }
+
+    static Problem note(String reason) {
+        return Code.FAST_PATH.note("the fast path is not in use: " + reason);
+    }
+}
