@@ -11,6 +11,7 @@ services:
     command: agent
     network_mode: host
     cap_drop: [ALL]
+    # The setting fast-path also needs BPF.
     cap_add: [NET_ADMIN]
     read_only: true
     volumes:

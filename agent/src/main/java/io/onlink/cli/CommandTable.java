@@ -77,6 +77,7 @@ final class CommandTable {
                     Setting.NAMES,
                     Setting.DNS,
                     Setting.DHCP,
+                    Setting.FAST_PATH,
                     Setting.CONFIG),
             Options.GRANTS,
             Options.OPEN_FIREWALL,
@@ -90,7 +91,14 @@ final class CommandTable {
             Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
             Option.of(Setting.BRIDGE, "Default: " + Setting.BRIDGE.recommended().orElseThrow() + "."));
     private static final List<Option> JOIN = with(
-            settings(Setting.NODE_NAME, Setting.NODE_IP, Setting.EPHEMERAL, Setting.LAN, Setting.DHCP, Setting.CONFIG),
+            settings(
+                    Setting.NODE_NAME,
+                    Setting.NODE_IP,
+                    Setting.EPHEMERAL,
+                    Setting.LAN,
+                    Setting.DHCP,
+                    Setting.FAST_PATH,
+                    Setting.CONFIG),
             Options.OPEN_FIREWALL,
             Options.METRICS,
             Options.JSON,

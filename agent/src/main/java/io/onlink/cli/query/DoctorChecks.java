@@ -89,6 +89,10 @@ public final class DoctorChecks {
             .note("the service lacks the files that let it write the CNI directory")
             .run("run", "onlink doctor --fix");
 
+    private static final Problem FAST_PATH_RIGHTS = Code.FAST_PATH
+            .note("the service's right to load eBPF programs does not match the setting fast-path")
+            .run("run", "onlink doctor --fix");
+
     private static final String KEEP_CONFIGURATION = "Onlink leaves the link to that file. Add KeepConfiguration=yes to"
             + " its section [Network], and run 'systemctl restart systemd-networkd'; see docs/takeover.md";
 
@@ -436,7 +440,11 @@ public final class DoctorChecks {
         if (cni) {
             Service.allowCni(config);
         }
-        return (config.dns() && ResolverService.retry()) || cni || !safe.isEmpty();
+        boolean rights = problems.contains(FAST_PATH_RIGHTS) && Service.setRightsFor(config);
+        if (rights) {
+            Programs.run("systemctl", "try-restart", Service.NAME).orThrow("restart the service");
+        }
+        return (config.dns() && ResolverService.retry()) || cni || rights || !safe.isEmpty();
     }
 
     /** Returns whether the agent's systemd service is installed and reads the settings file of {@code config}. */
@@ -465,6 +473,9 @@ public final class DoctorChecks {
         }
         if (Service.lacksCniFiles(config) && isService(config)) {
             problems.add(CNI_FILES);
+        }
+        if (!Service.hasRightsFor(config) && isService(config)) {
+            problems.add(FAST_PATH_RIGHTS);
         }
     }
 }

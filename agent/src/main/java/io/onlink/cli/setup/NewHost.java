@@ -170,6 +170,7 @@ final class NewHost {
             Service.install(out);
             NetworkManagers.hideLinks(config);
             Service.allowCni(config);
+            Service.setRightsFor(config);
             Service.start();
             out.println("started the service " + Service.NAME);
         }

@@ -56,6 +56,11 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
         return service && overrides.stream().noneMatch(line -> line.setting() == Setting.CNI);
     }
 
+    /** Returns whether root may set the service's rights for the fast path. The agent could report any flag. */
+    boolean maySetRights(Path file) {
+        return Service.reads(file) && overrides.stream().noneMatch(line -> line.setting() == Setting.FAST_PATH);
+    }
+
     /** The overrides as variables. A running agent keeps the environment of its process when it starts again. */
     Map<String, String> environment() {
         return Config.Effective.variables(overrides.stream()

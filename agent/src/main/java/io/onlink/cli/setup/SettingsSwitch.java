@@ -16,6 +16,7 @@ import io.onlink.cli.system.SettingsEdit;
 import io.onlink.cli.system.Undo;
 import io.onlink.core.status.Progress;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /** Applies new settings to the settings file, the firewall and the agent. A failure restores the old settings. */
@@ -24,6 +25,7 @@ final class SettingsSwitch {
     private final Config after;
     private final boolean service;
     private final boolean mayOpenCni;
+    private final boolean maySetRights;
     private final PrintStream out;
 
     /**
@@ -38,6 +40,7 @@ final class SettingsSwitch {
         this.after = after;
         this.service = inUse.service();
         this.mayOpenCni = inUse.mayOpenCni();
+        this.maySetRights = inUse.maySetRights(Path.of(after.text(Setting.CONFIG)));
         this.out = out;
         this.firewall = Openings.of(before).equals(Openings.of(after)) ? Optional.empty() : opened(after);
     }
@@ -88,7 +91,7 @@ final class SettingsSwitch {
             if (mayOpenCni) {
                 Service.allowCni(after);
             }
-            restarted = restart(before);
+            restarted = restart(before, after);
             if (restarted) {
                 await(after, stage.equals(Optional.of(Progress.Stage.CONNECTED)));
             } else {
@@ -121,7 +124,7 @@ final class SettingsSwitch {
         out.println("the change has failed; restoring the old settings");
         try {
             edit.undo();
-            boolean runs = restart(after);
+            boolean runs = restart(after, before);
             open(Openings.of(before));
             if (runs) {
                 await(before, false);
@@ -139,7 +142,11 @@ final class SettingsSwitch {
     }
 
     /** Restarts the agent. Returns false if there is no agent to restart, or if systemd fails to restart it. */
-    private boolean restart(Config running) {
+    private boolean restart(Config running, Config next) throws ExitException {
+        // An agent restarts within its process, and would keep the rights of that process.
+        if (maySetRights && Service.setRightsFor(next) && service) {
+            return Programs.run("systemctl", "restart", Service.NAME).succeeded();
+        }
         return AgentClient.at(running.location()).restart()
                 || (service
                         && Programs.run("systemctl", "restart", Service.NAME).succeeded());

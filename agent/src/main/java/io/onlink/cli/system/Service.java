@@ -37,6 +37,15 @@ public final class Service {
             "libpod-.scope.d/onlink.conf");
     private static final Path UNIT_DIRECTORY = Path.of("/etc/systemd/system");
     private static final String CNI_GROUP = "onlink-cni";
+
+    private static final Path FAST_PATH_FILE = UNIT_DIRECTORY.resolve("onlink.service.d/fast-path.conf");
+    private static final String FAST_PATH_RIGHTS = """
+            # Onlink keeps this file while the setting fast-path is on.
+            [Service]
+            CapabilityBoundingSet=CAP_BPF
+            AmbientCapabilities=CAP_BPF
+            SystemCallFilter=bpf
+            """;
     /** This text marks an error in a line of the agent's log. */
     private static final String ERROR = " ERROR ";
 
@@ -226,6 +235,33 @@ public final class Service {
         Programs.run("systemd-tmpfiles", "--create", "onlink-cni.conf").orThrow(what);
         Programs.run("systemctl", "daemon-reload").orThrow(what);
         Programs.run("systemctl", "try-restart", NAME).orThrow(what);
+    }
+
+    /** Returns whether the service has the rights to load eBPF programs exactly if the fast path is on. */
+    public static boolean hasRightsFor(Config config) throws ExitException {
+        return config.fastPath() ? HostFiles.has(FAST_PATH_FILE, FAST_PATH_RIGHTS) : !Files.exists(FAST_PATH_FILE);
+    }
+
+    /**
+     * Gives the service the rights to load eBPF programs if the fast path is on, and takes them away otherwise. Returns
+     * whether the rights have changed. Only a new process of the agent gets the new rights.
+     */
+    public static boolean setRightsFor(Config config) throws ExitException {
+        if (hasRightsFor(config)) {
+            return false;
+        }
+        String name = "fast-path";
+        Undo.note(
+                name,
+                "rm -f " + FAST_PATH_FILE + "\nrmdir " + FAST_PATH_FILE.getParent()
+                        + " 2>/dev/null\nsystemctl daemon-reload");
+        if (config.fastPath()) {
+            HostFiles.update(FAST_PATH_FILE, FAST_PATH_RIGHTS);
+            Programs.run("systemctl", "daemon-reload").orThrow("let the service load eBPF programs");
+        } else {
+            Undo.run(name);
+        }
+        return true;
     }
 
     /** Starts the service now and at every boot. */
