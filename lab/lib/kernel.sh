@@ -54,8 +54,9 @@ kernel_kind() {
   case ${LAB_KERNEL:-} in
     native) say native ;;
     uml | oldest | debian | */*) say uml ;;
+    qemu:?*) say qemu ;;
     '') if has_namespaces && "$1"; then say native; else say uml; fi ;;
-    *) die "LAB_KERNEL=$LAB_KERNEL: use native, uml, oldest, debian, or the path of a User-Mode Linux kernel" ;;
+    *) die "LAB_KERNEL=$LAB_KERNEL: use native, uml, oldest, debian, qemu:SUITE, or the path of a kernel" ;;
   esac
 }
 
