@@ -17,10 +17,11 @@ agent_command() {
     --run-dir "$LAB_RUN/$1/run" --state-dir "$LAB_RUN/$1/state" "${@:2}")
 }
 
-# launch HOST COMMAND...: starts the command as the host's agent. NICE is its priority.
-NICE=-5
+# launch HOST COMMAND...: starts the command as the host's agent. NICE is its priority, and AGENT_WRAPPER a command
+# that starts it.
+NICE=-5 AGENT_WRAPPER=()
 launch() {
-  start_on "$1" nice -n "$NICE" "${@:2}" >>"$LAB_RUN/$1/log" 2>&1
+  start_on "$1" nice -n "$NICE" "${AGENT_WRAPPER[@]}" "${@:2}" >>"$LAB_RUN/$1/log" 2>&1
   AGENT_PID[$1]=$STARTED
 }
 

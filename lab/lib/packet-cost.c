@@ -1,11 +1,17 @@
 // Compares the CPU time that packets take on several paths. All hosts of a path run on one processor, within the
 // sender's system call.
 //
-// usage: packet-cost small|bulk ROUNDS NAME,SENDER,RECEIVER,ADDRESS...     SENDER and RECEIVER are network namespaces
+// usage: packet-cost LOAD ROUNDS NAME,SENDER,RECEIVER,ADDRESS...     SENDER and RECEIVER are network namespaces
+//
+//   small      one UDP flow of packets with 64 bytes
+//   flows      1,000 such flows, which take turns
+//   bulk       one TCP stream
+//   exchange   requests and responses of one byte on a TCP connection
+//   connect    a new TCP connection for each request and response
 //
 // A round times a short burst on each path, in random order. Each line has a path's rate divided by that of the first
 // path: the median and the quartiles of all rounds. A burst takes less than a millisecond, so other programs disturb
-// only few rounds.
+// only few rounds. Only a burst of 1,000 flows takes longer, so that it includes the fast path's renewals.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <err.h>
@@ -17,20 +23,28 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
 
 // A small packet has 64 bytes with its headers. A block is one segment for the offload of TCP.
 enum { SMALL_BYTES = 36, SMALL_BURST = 32, BLOCK_BYTES = 60000, BLOCK_BURST = 2, MAX_PATHS = 64 };
 
+enum { FLOW_COUNT = 1000, EXCHANGE_BURST = 8, CONNECT_BURST = 2 };
+
+enum load { SMALL, FLOWS, BULK, EXCHANGE, CONNECT, LOADS };
+static const char *const LOAD_NAMES[LOADS] = {"small", "flows", "bulk", "exchange", "connect"};
+
 struct path {
   const char *name;
-  int sender, receiver;
+  struct sockaddr_in server;
+  int sender_namespace, listener, receiver;
+  int *senders;
   long sent;
   double *nanos;
 };
 
-static bool small;
+static enum load load;
 static char block[BLOCK_BYTES];
 
 static long must(long result, const struct path *path, const char *what) {
@@ -38,17 +52,23 @@ static long must(long result, const struct path *path, const char *what) {
   return result;
 }
 
-static int socket_in(const struct path *path, const char *namespace) {
+static bool is_udp(void) { return load == SMALL || load == FLOWS; }
+
+// Returns a handle for returning to that namespace.
+static int enter(const struct path *path, const char *namespace) {
   char file[256];
   snprintf(file, sizeof file, "/run/netns/%s", namespace);
   int handle = must(open(file, O_RDONLY), path, file);
   must(setns(handle, CLONE_NEWNET), path, "setns");
-  close(handle);
-  int fd = must(socket(AF_INET, small ? SOCK_DGRAM : SOCK_STREAM, 0), path, "socket");
+  return handle;
+}
+
+static int new_socket(const struct path *path) {
+  int fd = must(socket(AF_INET, is_udp() ? SOCK_DGRAM : SOCK_STREAM, 0), path, "socket");
   struct timeval patience = {.tv_sec = 8};
   setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
   setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
-  if (!small) {
+  if (!is_udp()) {
     // BBR would pace the segments with timers.
     must(setsockopt(fd, IPPROTO_TCP, TCP_CONGESTION, "reno", 4), path, "congestion control");
     must(setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)), path, "TCP_NODELAY");
@@ -56,38 +76,43 @@ static int socket_in(const struct path *path, const char *namespace) {
   return fd;
 }
 
-// Connection tracking treats a flow differently until it has seen an answer. Later packets end in the receiver's full
-// buffer.
-static void establish_udp(const struct path *path) {
+static int dial(struct path *path) {
+  int sender = new_socket(path);
+  must(connect(sender, (struct sockaddr *)&path->server, sizeof path->server), path, "connect");
+  path->receiver = is_udp() ? path->listener : must(accept(path->listener, NULL, NULL), path, "accept");
+  return sender;
+}
+
+static void exchange(const struct path *path, int sender) {
   struct sockaddr_in client;
   socklen_t size = sizeof client;
-  for (int i = 0; i < 2; i++) {
-    must(send(path->sender, block, 1, 0), path, "send");
-    must(recvfrom(path->receiver, block, 1, 0, (struct sockaddr *)&client, &size), path, "receive");
-    must(sendto(path->receiver, block, 1, 0, (struct sockaddr *)&client, size), path, "answer");
-    must(recv(path->sender, block, 1, 0), path, "receive the answer");
-  }
-  must(setsockopt(path->receiver, SOL_SOCKET, SO_RCVBUF, &(int){1}, sizeof(int)), path, "SO_RCVBUF");
+  must(send(sender, block, 1, 0), path, "send");
+  must(recvfrom(path->receiver, block, 1, 0, (struct sockaddr *)&client, &size), path, "receive");
+  must(sendto(path->receiver, block, 1, 0, is_udp() ? (struct sockaddr *)&client : NULL, size), path, "answer");
+  must(recv(sender, block, 1, 0), path, "receive the answer");
 }
 
 static struct path open_path(char *text, int rounds) {
-  struct path path = {.name = strsep(&text, ","), .nanos = calloc(rounds, sizeof(double))};
+  struct path path = {.name = strsep(&text, ","), .server.sin_family = AF_INET};
   const char *sender = strsep(&text, ","), *receiver = strsep(&text, ",");
-  struct sockaddr_in server = {.sin_family = AF_INET};
-  socklen_t size = sizeof server;
-  if (!text || inet_pton(AF_INET, text, &server.sin_addr) != 1)
+  socklen_t size = sizeof path.server;
+  if (!text || inet_pton(AF_INET, text, &path.server.sin_addr) != 1)
     errx(64, "%s: expected NAME,SENDER,RECEIVER,ADDRESS", path.name);
-  path.receiver = socket_in(&path, receiver);
-  must(bind(path.receiver, (struct sockaddr *)&server, size), &path, "bind");
-  must(getsockname(path.receiver, (struct sockaddr *)&server, &size), &path, "getsockname");
-  if (!small) must(listen(path.receiver, 1), &path, "listen");
-  path.sender = socket_in(&path, sender);
-  must(connect(path.sender, (struct sockaddr *)&server, size), &path, "connect");
-  if (small) {
-    establish_udp(&path);
-  } else {
-    path.receiver = must(accept(path.receiver, NULL, NULL), &path, "accept");
+  close(enter(&path, receiver));
+  path.listener = new_socket(&path);
+  must(bind(path.listener, (struct sockaddr *)&path.server, size), &path, "bind");
+  must(getsockname(path.listener, (struct sockaddr *)&path.server, &size), &path, "getsockname");
+  if (!is_udp()) must(listen(path.listener, 1), &path, "listen");
+  path.sender_namespace = enter(&path, sender);
+  path.nanos = calloc(rounds, sizeof(double));
+  path.senders = calloc(FLOW_COUNT, sizeof(int));
+  for (int flow = 0; flow < (load == FLOWS ? FLOW_COUNT : 1); flow++) {
+    path.senders[flow] = dial(&path);
+    // Connection tracking treats a flow differently until it has seen an answer.
+    for (int i = 0; i < 2; i++) exchange(&path, path.senders[flow]);
   }
+  // Later datagrams end in the receiver's full buffer.
+  if (is_udp()) must(setsockopt(path.receiver, SOL_SOCKET, SO_RCVBUF, &(int){1}, sizeof(int)), &path, "SO_RCVBUF");
   return path;
 }
 
@@ -97,22 +122,57 @@ static double now(void) {
   return time.tv_sec * 1e9 + time.tv_nsec;
 }
 
-// Returns the nanoseconds for one small packet, or for one block.
-static double burst(struct path *path) {
+static void send_small(struct path *path) {
   struct iovec payload = {block, SMALL_BYTES};
   struct mmsghdr packets[SMALL_BURST];
   for (int i = 0; i < SMALL_BURST; i++) packets[i].msg_hdr = (struct msghdr){.msg_iov = &payload, .msg_iovlen = 1};
-  double began = now();
-  if (small) {
-    if (sendmmsg(path->sender, packets, SMALL_BURST, 0) != SMALL_BURST) err(1, "%s: sendmmsg", path->name);
-    path->sent += SMALL_BURST;
-    return (now() - began) / SMALL_BURST;
+  if (sendmmsg(*path->senders, packets, SMALL_BURST, 0) != SMALL_BURST) err(1, "%s: sendmmsg", path->name);
+  path->sent += SMALL_BURST;
+}
+
+static void send_flows(struct path *path) {
+  for (int i = 0; i < SMALL_BURST * FLOW_COUNT; i++, path->sent++) {
+    must(send(path->senders[i % FLOW_COUNT], block, SMALL_BYTES, 0), path, "send");
   }
+}
+
+static void send_bulk(struct path *path) {
   for (int i = 0; i < BLOCK_BURST; i++) {
-    must(send(path->sender, block, BLOCK_BYTES, 0), path, "send");
+    must(send(*path->senders, block, BLOCK_BYTES, 0), path, "send");
     if (recv(path->receiver, block, BLOCK_BYTES, MSG_WAITALL) != BLOCK_BYTES) err(1, "%s: receive", path->name);
   }
-  return (now() - began) / BLOCK_BURST;
+}
+
+static void send_requests(struct path *path) {
+  for (int i = 0; i < EXCHANGE_BURST; i++) exchange(path, *path->senders);
+}
+
+static void reconnect(struct path *path) {
+  for (int i = 0; i < CONNECT_BURST; i++) {
+    close(*path->senders);
+    close(path->receiver);
+    *path->senders = dial(path);
+    exchange(path, *path->senders);
+  }
+}
+
+// Returns the nanoseconds that one burst takes.
+static double burst(struct path *path) {
+  static void (*const SEND[LOADS])(struct path *) = {send_small, send_flows, send_bulk, send_requests, reconnect};
+  must(setns(path->sender_namespace, CLONE_NEWNET), path, "setns");
+  double began = now();
+  SEND[load](path);
+  return now() - began;
+}
+
+// The kernel takes a UDP flow for a stream after two seconds. The fast path then needs some hundred packets to notice
+// a flow, and its agent needs up to a second.
+static void warm_up(struct path *paths, int count) {
+  usleep(2100000);
+  for (int i = 0; i < count; i++) {
+    for (int bursts = load == FLOWS ? 30 : 400; bursts > 0; bursts--) burst(&paths[i]);
+  }
+  usleep(1500000);
 }
 
 // A path that drops packets would seem fast.
@@ -138,9 +198,11 @@ static void report(const struct path *path, const struct path *first, int rounds
 
 int main(int argc, char **argv) {
   int count = argc - 3, rounds = argc > 2 ? atoi(argv[2]) : 0;
-  if (count < 1 || count > MAX_PATHS || rounds < 1)
-    errx(64, "usage: packet-cost small|bulk ROUNDS NAME,SENDER,RECEIVER,ADDRESS...");
-  small = strcmp(argv[1], "small") == 0;
+  while (count > 0 && load < LOADS && strcmp(argv[1], LOAD_NAMES[load]) != 0) load++;
+  if (count < 1 || count > MAX_PATHS || rounds < 1 || load == LOADS)
+    errx(64, "usage: packet-cost small|flows|bulk|exchange|connect ROUNDS NAME,SENDER,RECEIVER,ADDRESS...");
+  const rlim_t files = (count + 1) * (FLOW_COUNT + 2);
+  if (load == FLOWS && setrlimit(RLIMIT_NOFILE, &(struct rlimit){files, files})) err(1, "setrlimit");
   cpu_set_t one;
   CPU_ZERO(&one);
   CPU_SET(sched_getcpu(), &one);
@@ -151,6 +213,7 @@ int main(int argc, char **argv) {
     paths[i] = open_path(argv[3 + i], rounds);
     order[i] = &paths[i];
   }
+  if (load != CONNECT) warm_up(paths, count);
   for (int round = 0; round < rounds; round++) {
     for (int left = count; left > 0; left--) {
       int chosen = rand() % left;
@@ -162,7 +225,7 @@ int main(int argc, char **argv) {
     }
   }
   for (int i = 0; i < count; i++) {
-    if (small) check_arrival(&paths[i]);
+    if (is_udp()) check_arrival(&paths[i]);
     report(&paths[i], &paths[0], rounds);
   }
 }

@@ -1,0 +1,158 @@
+"""These trials show that the fast path weakens no protection."""
+
+import functools
+import socket
+import struct
+from collections.abc import Callable
+
+from fast_flows import Tcp, Udp, after_a_lease, drain, ip_packet, waiting
+from fast_lab import BOX_A, BOX_B, BOX_C, ROUTER, A, B, C, Place, add_container, begin, claim, finish, plain_cards, scenario, soon
+
+# These values are from linux/rtnetlink.h and linux/netfilter/nfnetlink.h.
+RTNLGRP_IPV4_ROUTE, RTM_DELROUTE = 7, 25
+NETLINK_NETFILTER, NFNLGRP_NFTABLES = 12, 7
+
+
+def forgery_arrives(flow: Udp, outer_source: str = C.address) -> bool:
+    """The router sends plain IPIP with the headers of a flow from C's container to A's, while that flow goes on."""
+    datagram = struct.pack("!4H", flow.seen_as[1], flow.port, 14, 0) + b"forged"
+    packet = ip_packet((outer_source, A.address), 4, ip_packet((BOX_C.address, BOX_A.address), 17, datagram))
+    frame = A.mac + C.mac + b"\x08\x00" + packet
+    with ROUTER.open(socket.AF_PACKET, socket.SOCK_RAW) as sender:
+        for _ in range(10):
+            flow.send(times=20)
+            sender.sendto(frame, ("port-a", 0))
+    return b"forged" in drain(flow.server)
+
+
+def guard() -> None:
+    flow = Udp(BOX_C, BOX_A, (A,))
+    flow.fast()
+    before = A.through_tunnel()[0]
+    claim("a handmade packet with the peer's address arrives", forgery_arrives(flow))
+    claim("it uses the lease", A.through_tunnel()[0] < before + 100)
+    claim("with another outer source, it does not arrive", not forgery_arrives(flow, "192.0.2.9"))
+    claim("the guard counts it", A.counter("counter ip onlink stranger") == 10)
+
+
+def firewall() -> None:
+    flow = Udp()
+    for host, hook, rule in ((A, "forward", f"udp dport {flow.port}"), (B, "input", f"ip protocol 4 @nh,336,16 {flow.port}")):
+        table = f"table ip user {{ chain user {{ type filter hook {hook} priority 0; {rule} drop; }}; }}"
+        passes = flow.passes_after(after_a_lease(functools.partial(host.nft, table)))
+        claim(f"the user's rule in the hook {hook} holds after one lease", not passes)
+        host.nft("delete table ip user")
+
+    with A.rule("forward priority 0", f"udp dport {flow.port} counter"):
+        flow.fast()
+        before = A.counter("table ip user")
+        flow.exchange(200)
+        seen = A.counter("table ip user") - before
+        claim("a rule that counts sees only samples", seen < 100, seen)
+    with A.rule("forward priority 0", f"udp dport {flow.port} meta priority set 1:1"):
+        flow.hosts = (A,)
+        claim("a packet with the user's tc class takes the normal path", soon(lambda: flow.normal_share()[1] >= 1))
+
+    with A.rule("forward priority 0", "meta mark set 0xffffffff ct mark set 0xffffffff"):
+        stream = Tcp(hosts=(A,))
+        stream.exchange(50, 20000)
+        claim("marks neither stall a connection nor slow it down", stream.becomes_fast())
+
+    saved = A.run("nft list ruleset")
+    A.nft("flush ruleset\n" + saved)
+    claim("a saved ruleset loads, and flows are fast again", Udp().becomes_fast())
+    A.nft("flush ruleset")
+    claim("after 'flush ruleset', the agent restores its rules, and flows are fast again", soon(lambda: "fast_busy" in A.run("nft list ruleset")) and Udp().becomes_fast())
+
+
+def await_event(events: socket.socket, matches: Callable[[bytes], object]) -> None:
+    while not matches(events.recv(65536)):
+        pass
+
+
+def subscribe(host: Place, family: int, group: int) -> socket.socket:
+    events = host.open(socket.AF_NETLINK, socket.SOCK_RAW, family)
+    events.bind((0, 1 << (group - 1)))
+    return events
+
+
+def rule_ends() -> None:
+    """The agent is killed, so its programs still have leases when the next agent starts."""
+    flow = Udp()
+
+    def remove_rule() -> None:
+        with subscribe(B, NETLINK_NETFILTER, NFNLGRP_NFTABLES) as events:
+            begin("kill_agent b && RULES='*:icmp' start b")
+            await_event(events, lambda message: b"onlink-access" in message)
+
+    claim("no packet passes after the agent has removed an access rule", not flow.passes_after(remove_rule))
+    finish()
+    scenario("restart b")
+
+
+def peer_ends() -> None:
+    flow = Udp(BOX_A, BOX_C, (A,))
+
+    def leave() -> None:
+        with subscribe(A, socket.NETLINK_ROUTE, RTNLGRP_IPV4_ROUTE) as events:
+            begin("page c v1/leave -X POST >/dev/null && agent_ends_with c 0")
+            subnet = socket.inet_aton("10.42.3.0")
+            await_event(events, lambda message: message[4] == RTM_DELROUTE and subnet in message)
+
+    with C.capture() as wire:
+        flow.fast()
+        with flow.busy(flow.send):
+            leave()
+            flow.send(b"later", 3)
+        finish()
+        late = [packet for packet in waiting(wire) if packet[9] == 4 and packet.endswith(b"later")]
+    claim("no packet takes the tunnel after the agent has removed the peer's route", not late)
+    scenario("start c && connect c")
+
+
+def encryption() -> None:
+    """A prefers encryption all the time, and C begins to prefer it."""
+    outward, inward = Udp(BOX_A, BOX_C, (A,)), Udp(BOX_C, BOX_A, (A,))
+    with plain_cards(A), C.capture() as wire:
+        outward.fast()
+        inward.fast()
+        with outward.busy(outward.send), inward.busy(inward.send):
+            start = len(A.log())
+            begin("stop_agent c && start c --encrypt prefer")
+            soon(lambda: "traffic with c is encrypted" in A.log()[start:], 0.001)
+            outward.send(b"later", 3)
+        finish()
+        claim("no plain text leaves once the pair is reported as encrypted", not any(packet.endswith(b"later") for packet in waiting(wire)))
+        claim("the encrypted packets arrive", b"later" in drain(outward.server))
+        drain(inward.server)
+        soon(lambda: "dir in" in A.run(f"ip xfrm policy list src {C.address}/32 proto 4"))
+        claim("an encrypted flow takes the normal path", inward.stays_normal())
+        claim("forged plain text finds no lease of the decrypted packets", not forgery_arrives(inward))
+        claim("explain says why", "only plain IPIP" in A.page(f"v1/explain/{BOX_C.address}"))
+    scenario("restart c")
+    claim("without encryption, the flow is fast again", outward.becomes_fast())
+
+    policy = f"src {B.address} dst {A.address} proto 4 dir out"
+    back = Udp(BOX_B, BOX_A)
+    passes = back.passes_after(after_a_lease(lambda: B.ip(f"xfrm policy add {policy} action block")))
+    B.ip(f"xfrm policy delete {policy}")
+    claim("another program's IPsec policy holds after one lease", not passes)
+
+
+def flooding() -> None:
+    """Only the wrong container has the programs, and the bridge sends it a copy of each packet."""
+    wrong = add_container(B, "wrong", "10.42.2.9")
+    B.run("tc qdisc add dev box root tbf rate 1gbit burst 1m limit 1m")
+    B.run("bridge link set dev box learning off")
+    B.ip("link set mybr0 type bridge fdb_flush")
+    B.says(r"for 1 container;.*\n.*not for box")
+    soon(lambda: "onlink" in B.run("tc filter show dev wrong egress"))
+    flow = Udp(hosts=(B,))
+    flow.client.settimeout(10)
+    flow.server.settimeout(10)
+    with wrong.capture() as tap:
+        claim("a flooded packet gives no lease to another container", flow.stays_normal() and waiting(tap))
+    B.ip("link del wrong")
+    B.run("bridge link set dev box learning on")
+    B.run("tc qdisc del dev box root")
+    flow.fast()

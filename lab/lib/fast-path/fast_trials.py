@@ -1,0 +1,35 @@
+"""usage: fast_trials.py TRIAL    runs one trial for lab/scenarios/fast-path, which reads the output"""
+
+import sys
+
+import fast_lives
+import fast_packets
+import fast_protections
+import fast_random
+
+TRIALS = {
+    "flows": fast_packets.flows,
+    "headers": fast_packets.headers,
+    "sizes": fast_packets.sizes,
+    "offloads": fast_packets.offloads,
+    "translation": fast_packets.translation,
+    "guard": fast_protections.guard,
+    "firewall": fast_protections.firewall,
+    "flooding": fast_protections.flooding,
+    "encryption": fast_protections.encryption,
+    "rule-ends": fast_protections.rule_ends,
+    "peer-ends": fast_protections.peer_ends,
+    "tracking": fast_lives.tracking,
+    "changes": fast_lives.changes,
+    "other-programs": fast_lives.other_programs,
+    "agents": fast_lives.agents,
+    "right-container": fast_random.right_container,
+    "same-packets": fast_random.same_packets,
+    "off": fast_lives.off,
+    "removal": fast_lives.removal,
+}
+
+if sys.argv[1] == "--list":
+    print(*TRIALS)
+else:
+    TRIALS[sys.argv[1]]()
