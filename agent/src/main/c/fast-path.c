@@ -23,6 +23,8 @@
 #define LEASE_NANOS 100000000ULL
 // A packet can wait three seconds for ARP. Its ticket must not go to another packet meanwhile.
 #define TICKET_NANOS 4000000000ULL
+// Each packet of a flow with an ended lease asks for a ticket, but only for this long.
+#define FORGET_NANOS 1000000000ULL
 // Most flows never get a lease, so only one in so many of their packets pays for a ticket.
 #define TRIAL_RATE 16
 
@@ -197,8 +199,12 @@ INLINE int enter(struct __sk_buff *skb, const bool tunnelled) {
         my->lease.seal == seal(generation, &my->headers, &my->lease)) {
       return use_lease(skb, tunnelled, my);
     }
-    // Later packets of the flow must not overtake this one.
-    found->until = 0;
+    if (my->lease.until + FORGET_NANOS < now) {
+      bpf_map_delete_elem(&leases, &my->headers);
+    } else {
+      // Later packets of the flow must not overtake this one.
+      found->max_size = 0;
+    }
   }
 
   if (!tunnelled) note_sender(&my->headers);

@@ -89,8 +89,7 @@ public interface Platform {
         PacketGuard guard = list.add(PacketGuard.choose(config, links.subnets(), history));
         guard.fitTo(links.subnets(), startup.linux().dump());
         guard.onChange(shared.events()::kernelChanged);
-        Optional<FastPath> fastPath =
-                fastPath(startup, !guard.coversCarriers(), history).map(list::add);
+        Optional<FastPath> fastPath = fastPath(startup, guard, history).map(list::add);
         List<Protection> first = new ArrayList<>(fastPath.stream().toList());
         Optional<AccessControl> rules = AccessControl.of(config, links.subnets(), guard.coversCarriers(), history);
         if (rules.isPresent()) {
@@ -159,7 +158,7 @@ public interface Platform {
     }
 
     /** Starts the fast path if the settings ask for it. In any case, the leases of an earlier run end here. */
-    private static Optional<FastPath> fastPath(Startup startup, boolean guardedByTc, History history)
+    private static Optional<FastPath> fastPath(Startup startup, PacketGuard guard, History history)
             throws KernelException {
         if (!startup.config().fastPath()) {
             FastPath.removeEarlierRun();
@@ -168,7 +167,7 @@ public interface Platform {
         return Optional.of(new FastPath(
                 startup.config(),
                 startup.links().nodeIp(),
-                guardedByTc,
+                guard,
                 startup.linux().dump(),
                 history));
     }

@@ -237,9 +237,23 @@ public final class Service {
         Programs.run("systemctl", "try-restart", NAME).orThrow(what);
     }
 
+    /** A variable in the service's environment overrides the settings file. */
+    private static boolean wantsFastPath(Config config) throws ExitException {
+        Path variables = Path.of("/etc/default/onlink");
+        boolean wanted = config.fastPath();
+        for (String line :
+                Files.exists(variables) ? HostFiles.read(variables).lines().toList() : List.<String>of()) {
+            String[] parts = line.split("=", 2);
+            if (parts.length == 2 && parts[0].strip().equals(Setting.FAST_PATH.variable())) {
+                wanted = parts[1].contains("true");
+            }
+        }
+        return wanted;
+    }
+
     /** Returns whether the service has the rights to load eBPF programs exactly if the fast path is on. */
     public static boolean hasRightsFor(Config config) throws ExitException {
-        return config.fastPath() ? HostFiles.has(FAST_PATH_FILE, FAST_PATH_RIGHTS) : !Files.exists(FAST_PATH_FILE);
+        return wantsFastPath(config) ? HostFiles.has(FAST_PATH_FILE, FAST_PATH_RIGHTS) : !Files.exists(FAST_PATH_FILE);
     }
 
     /**
@@ -255,7 +269,7 @@ public final class Service {
                 name,
                 "rm -f " + FAST_PATH_FILE + "\nrmdir " + FAST_PATH_FILE.getParent()
                         + " 2>/dev/null\nsystemctl daemon-reload");
-        if (config.fastPath()) {
+        if (wantsFastPath(config)) {
             HostFiles.update(FAST_PATH_FILE, FAST_PATH_RIGHTS);
             Programs.run("systemctl", "daemon-reload").orThrow("let the service load eBPF programs");
         } else {

@@ -4,26 +4,32 @@ import io.onlink.linux.ChangeWatch;
 import io.onlink.linux.bpf.BpfFilters;
 import io.onlink.linux.bpf.BpfFilters.Port;
 import io.onlink.linux.bpf.BpfFilters.TcUse;
+import io.onlink.linux.bpf.TcxLinks;
 import io.onlink.linux.model.KernelException;
-import io.onlink.linux.netlink.Errno;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** This class keeps the programs on exactly the links of a {@link Placement}. One thread at a time may use it. */
+/**
+ * This class keeps the programs on the links of a {@link Placement}. The uplink gets filters of tc, because other
+ * filters must come first there. A veth gets them only if the kernel has no tcx. One thread at a time may use this
+ * class.
+ */
 final class Attachments implements AutoCloseable {
     /**
-     * A new veth gets the programs only at this age. The CNI plugin "bandwidth" adds the qdisc ingress to it first,
-     * which would fail beside the qdisc of the programs.
+     * Without tcx, a new veth gets the programs only at this age. The CNI plugin "bandwidth" adds the qdisc ingress to
+     * it first, which would fail beside the qdisc of the programs.
      */
     private static final Duration SET_UP = Duration.ofSeconds(5);
+
+    /** These errors mean that another program has just deleted the link, or given it a qdisc. */
+    private static final Set<String> PASSING = Set.of("ENODEV", "EEXIST");
 
     private final BpfFilters filters = new BpfFilters();
     private final ChangeWatch changes = ChangeWatch.ofLinks();
@@ -31,15 +37,17 @@ final class Attachments implements AutoCloseable {
     private final String tunnel;
     private final String bridge;
 
-    /** This map has the time at which each veth was first seen, by its index. */
+    // These three have the indexes of links: when a veth was first seen, and which links have this run's programs.
     private final Map<Integer, Long> seenAt = new HashMap<>();
-
-    /** This map has the links with the programs of this run, by their index. The value is true for the uplink. */
-    private final Map<Integer, Boolean> attached = new HashMap<>();
+    private final Map<Integer, TcxLinks> withTcx = new HashMap<>();
+    private final Set<Integer> withFilters = new HashSet<>();
 
     private String lastUplink = "";
     private boolean settled;
     private Placement placement = Placement.blocked("the agent is starting");
+
+    /** A refused filter is not tried again, because each attempt disturbs the link. */
+    private @Nullable KernelException refusal;
 
     /** Connects to the kernel in the calling thread's network namespace. */
     Attachments(Leases leases, String tunnel, String bridge) throws KernelException {
@@ -49,13 +57,16 @@ final class Attachments implements AutoCloseable {
     }
 
     /**
-     * Attaches and detaches programs if a link or tc has changed. The first call replaces or deletes all programs of
-     * an earlier run. Returns the links that have the programs now.
+     * Attaches and detaches programs if a link or tc has changed. The first call replaces the programs of an earlier
+     * run. Returns the links that have the programs now.
      *
      * @param uplink the name of the link with the node IP
      * @param now a time of {@link System#nanoTime}
      */
     Placement update(String uplink, long now) throws KernelException {
+        if (refusal != null) {
+            throw refusal;
+        }
         if (!changes.isDue(!settled || !uplink.equals(lastUplink), now)) {
             return placement;
         }
@@ -64,59 +75,91 @@ final class Attachments implements AutoCloseable {
         List<Port> links = filters.ports();
         Map<Integer, TcUse> uses = filters.uses();
         Placement allowed = Placement.of(links, uses, uplink, tunnel, bridge);
-        seenAt.keySet().retainAll(allowed.veths().stream().map(Port::index).collect(Collectors.toSet()));
+        Set<Integer> kept = allowed.veths().stream().map(Port::index).collect(Collectors.toCollection(HashSet::new));
+        // Without a veth, the uplink's programs give no lease. They stay, so that the uplink loses no packet.
+        links.stream().filter(link -> link.name().equals(uplink)).forEach(link -> kept.add(link.index()));
+        detachAllBut(kept, uses);
+
+        Port card = allowed.uplink().orElse(null);
+        if (card != null && !attachFilters(card, uses, "from_uplink", "to_uplink")) {
+            return placement;
+        }
         List<Port> veths = new ArrayList<>();
         for (Port veth : allowed.veths()) {
-            long age = now - seenAt.computeIfAbsent(veth.index(), index -> now);
-            if (age >= SET_UP.toNanos()
-                    || uses.getOrDefault(veth.index(), TcUse.NONE).ownFilters() > 0) {
+            if (attachToVeth(veth, uses, now)) {
                 veths.add(veth);
             }
-        }
-        List<Port> wanted =
-                Stream.concat(allowed.uplink().stream(), veths.stream()).toList();
-        detachOthers(wanted.stream().map(Port::index).collect(Collectors.toSet()), uses);
-        for (Port link : wanted) {
-            attach(link, allowed.uplink().equals(Optional.of(link)), uses.getOrDefault(link.index(), TcUse.NONE));
         }
         placement = new Placement(allowed.uplink(), allowed.obstacle(), veths, allowed.limited());
         settled = veths.size() == allowed.veths().size();
         return placement;
     }
 
-    private void detachOthers(Set<Integer> wanted, Map<Integer, TcUse> uses) throws KernelException {
+    private void detachAllBut(Set<Integer> kept, Map<Integer, TcUse> uses) throws KernelException {
         for (Map.Entry<Integer, TcUse> link : uses.entrySet()) {
-            if (link.getValue().ownFilters() > 0 && !wanted.contains(link.getKey())) {
+            if (link.getValue().ownFilters() > 0 && !kept.contains(link.getKey())) {
                 filters.detach(link.getKey());
             }
         }
-        if (attached.keySet().retainAll(wanted)) {
+        withTcx.forEach((index, programs) -> {
+            if (!kept.contains(index)) {
+                programs.close();
+            }
+        });
+        withTcx.keySet().retainAll(kept);
+        withFilters.retainAll(kept);
+        if (seenAt.keySet().retainAll(kept)) {
             leases.endAll();
         }
     }
 
-    private void attach(Port link, boolean isUplink, TcUse use) throws KernelException {
-        if (use.hasBothPrograms() && Objects.equals(attached.get(link.index()), isUplink)) {
-            return;
+    /** Returns whether the veth has the programs now. */
+    private boolean attachToVeth(Port veth, Map<Integer, TcUse> uses, long now) throws KernelException {
+        if (!seenAt.containsKey(veth.index())) {
+            try {
+                TcxLinks.attach(veth, leases.program("from_container"), leases.program("to_container"))
+                        .ifPresent(programs -> withTcx.put(veth.index(), programs));
+            } catch (KernelException e) {
+                throwUnlessPassing(e);
+                return false;
+            }
         }
-        try {
-            if (isUplink) {
-                leases.attachToUplink(filters, link);
-            } else {
-                leases.attachToVeth(filters, link);
+        long age = now - seenAt.computeIfAbsent(veth.index(), index -> now);
+        if (withTcx.containsKey(veth.index())) {
+            return true;
+        }
+        return (age >= SET_UP.toNanos()
+                        || uses.getOrDefault(veth.index(), TcUse.NONE).ownFilters() > 0)
+                && attachFilters(veth, uses, "from_container", "to_container");
+    }
+
+    /** Returns whether the link has the programs now. */
+    private boolean attachFilters(Port link, Map<Integer, TcUse> uses, String ingress, String egress)
+            throws KernelException {
+        TcUse use = uses.getOrDefault(link.index(), TcUse.NONE);
+        if (!use.hasBothPrograms() || !withFilters.contains(link.index())) {
+            try {
+                filters.attach(link, use, leases.program(ingress), leases.program(egress));
+            } catch (KernelException e) {
+                throwUnlessPassing(e);
+                return false;
             }
-            attached.put(link.index(), isUplink);
-        } catch (KernelException e) {
-            // A container can end at any time.
-            if (isUplink || !e.errno().equals(Errno.name(Errno.ENODEV))) {
-                throw e;
-            }
+            withFilters.add(link.index());
+        }
+        return true;
+    }
+
+    private void throwUnlessPassing(KernelException failure) throws KernelException {
+        if (!PASSING.contains(failure.errno())) {
+            refusal = failure;
+            throw failure;
         }
     }
 
-    /** The programs stay attached, because a link drops packets for a moment when it gets or loses a qdisc. */
+    /** The filters stay attached, because a link drops packets for a moment when it gets or loses a qdisc. */
     @Override
     public void close() {
+        withTcx.values().forEach(TcxLinks::close);
         changes.close();
         filters.close();
     }

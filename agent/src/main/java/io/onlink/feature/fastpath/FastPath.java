@@ -14,12 +14,15 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
+import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.guard.rules.GuardCounts.Traffic;
 import io.onlink.linux.bpf.BpfFilters;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
+import io.onlink.linux.model.LinkCounters;
 import io.onlink.linux.nft.NftTable;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Readings;
@@ -48,7 +51,7 @@ public final class FastPath implements Subsystem, Protection {
     private static final Logger LOG = LoggerFactory.getLogger(FastPath.class);
 
     private final Job job = new Job("onlink-fast-path", this::tick);
-    private final FastTraffic counted = new FastTraffic();
+    private final FastTraffic counted;
     private final Resources resources = new Resources();
     private final ProblemLog problems;
     private final Ipv4 nodeIp;
@@ -68,19 +71,26 @@ public final class FastPath implements Subsystem, Protection {
 
     private record Parts(Leases leases, NftTable rules, Attachments links, Handover handover) {}
 
-    /**
-     * Loads the programs, and replaces those of an earlier run. Call it before the first pass of the loop.
-     *
-     * @param guardedByTc whether the packet guard uses tc
-     */
-    public FastPath(Config config, Ipv4 nodeIp, boolean guardedByTc, Dump dump, History history) {
+    /** Loads the programs, and replaces those of an earlier run. Call it before the first pass of the loop. */
+    public FastPath(Config config, Ipv4 nodeIp, PacketGuard guard, Dump dump, History history) throws KernelException {
+        this.counted =
+                new FastTraffic(ProcFiles.counters().getOrDefault(config.tunnel(), LinkCounters.ZERO), guard.traffic());
         this.nodeIp = nodeIp;
         this.tunnel = config.tunnel();
         this.problems = new ProblemLog(history);
         this.uplink = uplink(dump);
-        this.parts = load(config, guardedByTc);
+        this.parts = load(config, !guard.coversCarriers());
         if (parts == null || !updateLinks(parts)) {
-            removeEarlierRun();
+            stopEarlierRun();
+        }
+    }
+
+    /** After a crash, the programs of the earlier run could give leases for some more seconds. */
+    private static void stopEarlierRun() {
+        try (BpfFilters filters = new BpfFilters()) {
+            filters.detachIngress();
+        } catch (KernelException e) {
+            LOG.warn("{}", e.text());
         }
     }
 
@@ -186,27 +196,31 @@ public final class FastPath implements Subsystem, Protection {
     /** A tick that fails does not extend the leases, so they end within {@link Leases#WITHOUT_AGENT}. */
     private void tick() {
         job.runWithin(TICK);
-        if (parts == null || !updateLinks(parts) || placement.uplink().isEmpty()) {
+        if (parts == null) {
             return;
         }
+        boolean usable = updateLinks(parts);
         try {
-            parts.handover.pass();
+            // Connections that were fast need their corrections in any case.
+            parts.handover.pass(usable);
             forgetFormerPeers(parts.leases);
-            parts.leases.keepAlive();
-            problems.update(List.of());
+            if (usable) {
+                parts.leases.keepAlive();
+                problems.update(List.of());
+            }
         } catch (KernelException e) {
             problems.update(List.of(FastPathObstacles.note(e.text())));
         }
     }
 
-    /** Returns false if the kernel has refused a change. */
+    /** Returns whether the uplink has the programs, and nothing is in their way. */
     private boolean updateLinks(Parts loaded) {
         try {
             placement = loaded.links.update(uplink, System.nanoTime());
             if (placement.uplink().isEmpty()) {
                 problems.update(List.of(FastPathObstacles.note(placement.obstacle())));
             }
-            return true;
+            return placement.uplink().isPresent();
         } catch (KernelException e) {
             problems.update(List.of(FastPathObstacles.refused(e)));
             return false;
@@ -302,7 +316,7 @@ public final class FastPath implements Subsystem, Protection {
         try {
             parts.leases.suspend();
             if (stopped) {
-                parts.handover.pass();
+                parts.handover.pass(false);
             }
         } catch (KernelException e) {
             LOG.warn("{}", e.text());

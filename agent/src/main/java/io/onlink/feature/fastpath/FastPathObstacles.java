@@ -47,7 +47,8 @@ final class FastPathObstacles {
             return note.advise("the agent needs the capability BPF and the system call bpf. 'onlink doctor --fix' gives"
                     + " both to the service; a container needs '--cap-add BPF'");
         }
-        return note.advise("the kernel needs cls_bpf, nft_numgen, and the labels of connection tracking");
+        return note.advise("the kernel needs cls_bpf, nft_numgen and the labels of connection tracking, and no other"
+                + " filter may have that preference; restart the agent to try again");
     }
 
     static Problem note(String reason) {

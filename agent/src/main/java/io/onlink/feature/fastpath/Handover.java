@@ -61,8 +61,8 @@ final class Handover implements AutoCloseable {
     /** Connects to the kernel in the calling thread's network namespace. */
     Handover() throws KernelException {}
 
-    /** Prepares the new busy connections, and corrects the others. */
-    void pass() throws KernelException {
+    /** Corrects the connections that were handed over. With {@code takesNew}, it also hands the new ones over. */
+    void pass(boolean takesNew) throws KernelException {
         List<NftElement> busy = table.elements(LeaseRules.BUSY.name());
         if (busy.isEmpty()) {
             return;
@@ -70,7 +70,9 @@ final class Handover implements AutoCloseable {
         TrackedFlow.Timeouts timeouts = new TrackedFlow.Timeouts(
                 timeout("established", 432_000), Math.max(timeout("unacknowledged", 300), timeout("max_retrans", 300)));
         for (int from = 0; from < busy.size(); from += NetlinkConnection.BATCH) {
-            update(read(busy.subList(from, Math.min(busy.size(), from + NetlinkConnection.BATCH))), timeouts);
+            var flows = read(busy.subList(from, Math.min(busy.size(), from + NetlinkConnection.BATCH)));
+            flows.removeIf(flow -> !takesNew && !flow.getValue().handedOver());
+            update(flows, timeouts);
         }
     }
 

@@ -33,7 +33,8 @@ import java.util.stream.IntStream;
  * onlink-nat}, whose forward hook each packet passes anyway. Two labels of connection tracking hold the state:
  *
  * <ol>
- *   <li>The rules look at one packet in {@value #SAMPLING}. Such a sample gives its connection the label {@link #WAITS}.
+ *   <li>The rules look at one packet in {@value #SAMPLING}. Such a sample gives its connection the label {@link
+ *       #WAITS}.
  *   <li>A second sample puts the connection into the set {@link #BUSY}. Short connections rarely get that far.
  *   <li>{@link Handover} prepares the connection, and replaces the label with {@link #HANDED_OVER}.
  *   <li>From then on, the rules tag each packet that takes the normal path, so that it can earn a lease.
@@ -46,7 +47,9 @@ final class LeaseRules {
 
     static final NftSet BUSY = new NftSet("fast_busy", NftSet.Kind.ACTIVE, NftSet.Key.CONNECTION4, 16384);
 
-    /** The tag is this tc class, added to the packet's priority. The constant TAG in {@code fast-path.c} is the same. */
+    /**
+     * The tag is this tc class, added to the packet's priority. The constant TAG in {@code fast-path.c} is the same.
+     */
     private static final int TAG = 0x5114_0100;
 
     /** The kernel derives these priorities from the TOS (ip_tos2prio). A packet with a user's class gets no tag. */

@@ -5,7 +5,6 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.route.plan.SharedIpip;
 import io.onlink.feature.guard.rules.GuardCounts;
-import io.onlink.linux.bpf.BpfFilters;
 import io.onlink.linux.bpf.BpfObject;
 import io.onlink.linux.model.KernelException;
 import java.io.IOException;
@@ -47,14 +46,9 @@ final class Leases implements AutoCloseable {
         }
     }
 
-    /** Attaches the programs for the link that carries the tunnel's packets. */
-    synchronized void attachToUplink(BpfFilters filters, BpfFilters.Port link) throws KernelException {
-        filters.attach(link, programs.program("from_uplink"), programs.program("to_uplink"));
-    }
-
-    /** Attaches the programs for the host's end of a container's veth. */
-    synchronized void attachToVeth(BpfFilters filters, BpfFilters.Port link) throws KernelException {
-        filters.attach(link, programs.program("from_container"), programs.program("to_container"));
+    /** Returns the file descriptor of the program in this section of {@code fast-path.c}. */
+    synchronized int program(String section) {
+        return programs.program(section);
     }
 
     /** Ends all leases, and allows no new one until {@link #resume}. */

@@ -233,7 +233,8 @@ public class Cleanup {
     }
 
     /**
-     * Removes the fast path, masquerading, relaying, forward rules, {@code subnet.env} and the CNI configuration. Prints what it did, and returns the exit status.
+     * Removes the fast path, masquerading, relaying, forward rules, {@code subnet.env} and the CNI configuration.
+     * Prints what it did, and returns the exit status.
      */
     public static int workloads(AgentLocation agent) throws KernelException {
         if (FastPath.remove()) {

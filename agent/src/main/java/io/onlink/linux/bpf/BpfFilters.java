@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * filter of another program. One thread at a time may use it.
  */
 public final class BpfFilters implements AutoCloseable {
-    /** The preference, the kind and this handle identify a filter of Onlink. Later releases find the filters by them. */
+    /**
+     * The preference, the kind and this handle identify a filter of Onlink. Later releases find the filters by them.
+     */
     private static final int HANDLE = 0x5114;
 
     private static final String KIND = "bpf";
@@ -71,8 +73,8 @@ public final class BpfFilters implements AutoCloseable {
      * @param qdiscs the kinds of the qdiscs that a program has added, apart from clsact
      * @param ownFilters the number of Onlink's filters, from 0 to 2
      */
-    public record TcUse(Set<String> qdiscs, int ownFilters, boolean otherFilters) {
-        public static final TcUse NONE = new TcUse(Set.of(), 0, false);
+    public record TcUse(Set<String> qdiscs, boolean clsact, int ownFilters, boolean otherFilters) {
+        public static final TcUse NONE = new TcUse(Set.of(), false, 0, false);
 
         /** Returns whether another program queues or filters the link's packets. */
         public boolean byOthers() {
@@ -112,8 +114,9 @@ public final class BpfFilters implements AutoCloseable {
     public Map<Integer, TcUse> uses() throws KernelException {
         QdiscMessage.requestDump(connection.request());
         Map<Integer, Set<String>> kinds = new HashMap<>();
-        for (QdiscMessage qdisc :
-                connection.dump(TcUapi.RTM_NEWQDISC, QdiscMessage::decode).orThrow("list the qdiscs")) {
+        for (QdiscMessage qdisc : connection
+                .dump(TcUapi.RTM_NEWQDISC, QdiscMessage::decode)
+                .orThrow("list the qdiscs", Errno.EOPNOTSUPP)) {
             // The default qdiscs have no handle.
             if (qdisc.handle() != 0) {
                 kinds.computeIfAbsent(qdisc.device(), link -> new TreeSet<>()).add(qdisc.kind());
@@ -121,10 +124,11 @@ public final class BpfFilters implements AutoCloseable {
         }
         Map<Integer, TcUse> uses = new HashMap<>();
         for (Map.Entry<Integer, Set<String>> link : kinds.entrySet()) {
-            List<Boolean> filters = link.getValue().remove(CLSACT) ? filters(link.getKey()) : List.of();
+            boolean clsact = link.getValue().remove(CLSACT);
+            List<Boolean> filters = clsact ? filters(link.getKey()) : List.of();
             uses.put(
                     link.getKey(),
-                    new TcUse(link.getValue(), Collections.frequency(filters, true), filters.contains(false)));
+                    new TcUse(link.getValue(), clsact, Collections.frequency(filters, true), filters.contains(false)));
         }
         return uses;
     }
@@ -155,28 +159,41 @@ public final class BpfFilters implements AutoCloseable {
     /**
      * Attaches two programs for the link's IPv4 packets. Programs of an earlier call are replaced without a gap.
      *
+     * @param use what {@link #uses} has said about the link
      * @param ingress the file descriptor of the program for arriving packets
      * @param egress that of the program for leaving packets
+     * @throws KernelException with ENODEV or EEXIST if another program has changed the link meanwhile
      */
-    public void attach(Port link, int ingress, int egress) throws KernelException {
-        QdiscMessage.writeClsact(connection.request(), link.index());
-        execute("add the qdisc clsact to " + link.name(), Errno.EEXIST);
-        for (Hook hook : List.of(Hook.EGRESS, Hook.INGRESS)) {
-            request(TcUapi.RTM_NEWTFILTER, Uapi.NLM_F_CREATE | Uapi.NLM_F_REPLACE, link.index(), hook)
-                    .nest(
-                            TcUapi.TCA_OPTIONS,
-                            options -> options.u32(TCA_BPF_FD, hook == Hook.INGRESS ? ingress : egress)
-                                    .text(TCA_BPF_NAME, "onlink")
-                                    .u32(TCA_BPF_FLAGS, TCA_BPF_FLAG_ACT_DIRECT));
-            execute("add a filter with the preference " + hook.preference + " to " + link.name());
+    public void attach(Port link, TcUse use, int ingress, int egress) throws KernelException {
+        if (!use.clsact) {
+            QdiscMessage.writeClsact(connection.request(), link.index());
+            execute("add the qdisc clsact to " + link.name());
         }
+        try {
+            attach(link, Hook.EGRESS, egress);
+            attach(link, Hook.INGRESS, ingress);
+        } catch (KernelException e) {
+            if (!use.clsact) {
+                detach(link.index());
+            }
+            throw e;
+        }
+    }
+
+    private void attach(Port link, Hook hook, int program) throws KernelException {
+        request(TcUapi.RTM_NEWTFILTER, Uapi.NLM_F_CREATE | Uapi.NLM_F_REPLACE, link.index(), hook)
+                .nest(
+                        TcUapi.TCA_OPTIONS,
+                        options -> options.u32(TCA_BPF_FD, program)
+                                .text(TCA_BPF_NAME, "onlink")
+                                .u32(TCA_BPF_FLAGS, TCA_BPF_FLAG_ACT_DIRECT));
+        execute("add a filter with the preference " + hook.preference + " to " + link.name());
     }
 
     /** Deletes Onlink's filters of a link, and then the qdisc clsact unless it has other filters. */
     public void detach(int link) throws KernelException {
         for (Hook hook : Hook.values()) {
-            request(TcUapi.RTM_DELTFILTER, 0, link, hook);
-            execute("delete a filter of the fast path", Errno.ENOENT, Errno.ENODEV, Errno.EINVAL);
+            delete(link, hook);
         }
         if (filters(link).isEmpty()) {
             QdiscMessage.writeDelete(connection.request(), link);
@@ -194,6 +211,23 @@ public final class BpfFilters implements AutoCloseable {
             }
         }
         return found;
+    }
+
+    /**
+     * Deletes only Onlink's filters for arriving packets, from all links. A link would drop packets for a moment if it
+     * lost its qdisc. The other filters stay, so that {@link #detachAll} can find the qdiscs later.
+     */
+    public void detachIngress() throws KernelException {
+        for (Map.Entry<Integer, TcUse> link : uses().entrySet()) {
+            if (link.getValue().ownFilters() > 0) {
+                delete(link.getKey(), Hook.INGRESS);
+            }
+        }
+    }
+
+    private void delete(int link, Hook hook) throws KernelException {
+        request(TcUapi.RTM_DELTFILTER, 0, link, hook);
+        execute("delete a filter of the fast path", Errno.ENOENT, Errno.ENODEV, Errno.EINVAL);
     }
 
     private MessageWriter request(int type, int flags, int link, Hook hook) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.feature.guard.rules.GuardCounts.Traffic;
+import io.onlink.linux.model.LinkCounters;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import java.util.Map;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class FastTrafficTest {
     private static final Ipv4 PEER = Ipv4.parse("192.0.2.2");
 
-    private final FastTraffic traffic = new FastTraffic();
+    private final FastTraffic traffic = new FastTraffic(new LinkCounters(500, 0, 0, 0, 0, 0, 0, 0, 0, 0), Map.of());
 
     /** Returns the tunnel's received packets, given the link's counter and the present peer's fast packets. */
     private double scrape(long normal, long fast) {
@@ -25,21 +26,20 @@ class FastTrafficTest {
 
     @Test
     void restartOfTheAgentLooksLikeAResetAndNotLikeABurst() {
-        assertThat(scrape(1_000_000, 5)).isEqualTo(5);
-        assertThat(scrape(1_000_010, 105)).isEqualTo(115);
+        assertThat(scrape(502, 5)).isEqualTo(7);
+        assertThat(scrape(510, 105)).isEqualTo(115);
     }
 
     @Test
     void newLinkDoesNotLowerTheSum() {
-        scrape(500, 0);
         assertThat(scrape(510, 1000)).isEqualTo(1010);
         assertThat(scrape(3, 1000)).isEqualTo(1013);
     }
 
     @Test
     void formerPeerStaysInTheTotal() {
-        assertThat(scrape(0, 70)).isEqualTo(70);
+        assertThat(scrape(500, 70)).isEqualTo(70);
         traffic.addFormerPeer(new Traffic(70, 0, 0, 0));
-        assertThat(scrape(0, 1)).isEqualTo(71);
+        assertThat(scrape(500, 1)).isEqualTo(71);
     }
 }

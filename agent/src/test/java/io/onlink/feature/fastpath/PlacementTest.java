@@ -33,18 +33,18 @@ class PlacementTest {
     }
 
     private static TcUse qdisc(String kind) {
-        return new TcUse(Set.of(kind), 0, false);
+        return new TcUse(Set.of(kind), true, 0, false);
     }
 
     @Test
     void onlyContainersOnTheBridgeGetThePrograms() {
-        assertThat(with(CONTAINER, new TcUse(Set.of(), 2, false)))
+        assertThat(with(CONTAINER, new TcUse(Set.of(), true, 2, false)))
                 .isEqualTo(new Placement(Optional.of(CARD), "", List.of(CONTAINER), List.of()));
     }
 
     @Test
     void containerWithAQdiscOrAFilterStaysOnTheNormalPath() {
-        for (TcUse use : List.of(qdisc("tbf"), qdisc("ingress"), new TcUse(Set.of(), 2, true))) {
+        for (TcUse use : List.of(qdisc("tbf"), qdisc("ingress"), new TcUse(Set.of(), true, 2, true))) {
             assertThat(with(CONTAINER, use))
                     .isEqualTo(new Placement(Optional.of(CARD), "", List.of(), List.of("veth5")));
         }
@@ -52,14 +52,15 @@ class PlacementTest {
 
     @Test
     void queuesAndFiltersOfTheUplinkAreNoObstacle() {
-        assertThat(with(CARD, new TcUse(Set.of("mq", "fq"), 0, true)).veths()).containsExactly(CONTAINER);
+        assertThat(with(CARD, new TcUse(Set.of("mq", "fq"), true, 0, true)).veths())
+                .containsExactly(CONTAINER);
     }
 
     @Test
     void obstacleNamesItsLink() {
         assertThat(with(CARD, qdisc("ingress")).obstacle()).startsWith("eth0 has the qdisc ingress");
         assertThat(with(TUNNEL, qdisc("htb")).obstacle()).startsWith("another program uses tc on tunl0");
-        assertThat(with(BRIDGE, new TcUse(Set.of(), 0, true)).obstacle())
+        assertThat(with(BRIDGE, new TcUse(Set.of(), true, 0, true)).obstacle())
                 .startsWith("another program uses tc on mybr0");
     }
 
