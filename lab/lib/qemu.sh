@@ -13,10 +13,12 @@ qemu_kernel() {
   image=$(debian_apt "$1" amd64 apt-cache depends linux-image-amd64 | sed -n 's/.*Depends: \(linux-image-.*\)/\1/p')
   [[ -n $image ]] || die "Debian's suite $1 has no kernel"
   # In the newest suites, the image and its modules are in packages of their own.
-  mapfile -t packages < <(debian_apt "$1" amd64 apt-cache depends "$image" | grep -oE 'linux-(base|binary|modules)-[0-9]\S+')
+  mapfile -t packages < <(debian_apt "$1" amd64 apt-cache depends "$image" |
+    grep -oE 'linux-(base|binary|modules)-[0-9]\S+')
   directory=$(current_debian "$1" amd64 "$image" "${packages[@]}") || return
   [[ -e $directory/lib ]] || ln -s usr/lib "$directory/lib"
-  [[ -n $(find "$directory/lib/" -name modules.dep.bin) ]] || depmod -b "$directory" "$(ls "$directory/lib/modules")" >&2
+  [[ -n $(find "$directory/lib/" -name modules.dep.bin) ]] ||
+    depmod -b "$directory" "$(ls "$directory/lib/modules")" >&2
   say "$directory"
 }
 

@@ -132,6 +132,10 @@ class Place:
         """Returns whether the status of the host's agent has the pattern soon."""
         return soon(lambda: re.search(pattern, self.page("v1/status")), 0.3)
 
+    def has_programs_for(self, containers: int) -> bool:
+        """Waits for that. Without tcx, a veth can drop a datagram at the moment when it gets the programs."""
+        return self.says(rf"fast +in use on eth0 for {containers} container.*\n(?!fast)")
+
     def metrics(self) -> dict[str, float]:
         lines = (line.rsplit(" ", 1) for line in self.page("metrics").splitlines() if line.startswith("onlink_"))
         return {name: float(value) for name, value in lines}

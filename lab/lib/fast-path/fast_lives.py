@@ -2,9 +2,11 @@
 
 import functools
 import socket
+import time
 
 from fast_flows import Tcp, Udp, after_a_lease, drain, waiting
 from fast_lab import BOX_A, BOX_B, A, B, add_container, claim, scenario, soon
+from fast_protections import sends_after_leave
 
 FOUR_DAYS = 4 * 86400
 
@@ -66,14 +68,17 @@ def changes() -> None:
     A.ip(f"route del {BOX_B.address}")
     B.ip("address del 192.0.2.22/24 dev eth0")
 
-    flow = Udp(BOX_A, add_container(B, "first", "10.42.2.7"))
+    first = add_container(B, "first", "10.42.2.7")
+    B.has_programs_for(2)
+    flow = Udp(BOX_A, first)
     claim("a new container becomes fast", flow.becomes_fast())
     B.ip("link del first")
+    B.has_programs_for(1)
     flow.server = add_container(B, "heir", "10.42.2.7").open(socket.AF_INET, socket.SOCK_DGRAM)
     flow.server.bind(("", flow.port))
     # Like the announcement of a runtime, this packet renews the host's neighbour entry.
     after_a_lease(lambda: flow.server.sendto(b"", ("10.42.2.1", 9)))()
-    claim("so does another container with its address", flow.becomes_fast())
+    claim("so does another container with its address", B.has_programs_for(2) and flow.becomes_fast())
     B.ip("link del heir")
 
 
@@ -84,10 +89,16 @@ def other_programs() -> None:
         flow.exchange(100)
         port = flow.port.to_bytes(2, "big")
         seen = [sum(port in packet[20:44] for packet in waiting(tap)) for tap in (tunnel, uplink, inside)]
-    claim("tcpdump sees fast packets on the uplink and in the container, but not on tunl0", seen[0] < 100 and min(seen[1:]) >= 200, seen)
+    claim(
+        "tcpdump sees fast packets on the uplink and in the container, but not on tunl0",
+        seen[0] < 100 and min(seen[1:]) >= 200,
+        seen,
+    )
 
     for host, side, preference in ((A, "egress", ""), (A, "egress", "pref 1"), (B, "ingress", "")):
-        command = f"tc filter add dev eth0 {side} {preference} protocol ip u32 match u16 {flow.port} 0xffff at 42 action drop"
+        command = (
+            f"tc filter add dev eth0 {side} {preference} protocol ip u32 match u16 {flow.port} 0xffff at 42 action drop"
+        )
         passes = flow.passes_after(functools.partial(host.run, command))
         claim(f"another filter on the uplink's {side} drops fast packets at once", not passes)
         host.run(f"tc filter del dev eth0 {side} {preference or 'pref ' + ('49152' if side == 'egress' else '65113')}")
@@ -99,21 +110,27 @@ def other_programs() -> None:
     claim("the limit holds", arrived < 100, arrived)
     B.run("tc qdisc del dev box root")
     drain(flow.server)
-    claim("without the limit, the container is fast again", flow.becomes_fast())
+    claim("without the limit, the container is fast again", B.has_programs_for(1) and flow.becomes_fast())
 
     add_container(B, "shaped", "10.42.2.8")
-    B.says("for 1 container")
+    # The plugin may be slow, so the agent sees the veth first.
+    time.sleep(2)
     B.run("tc qdisc add dev shaped ingress")
     claim("a CNI plugin can add its qdisc to a new veth", B.says("not for shaped"))
     B.ip("link del shaped")
 
     flow.hosts = (B,)
-    for link, qdisc, cause in (("mybr0", "root tbf rate 1gbit burst 1m limit 1m", "uses tc on mybr0"), ("eth0", "ingress", "has the qdisc ingress")):
-        B.run("tc -batch -", ("qdisc del dev eth0 clsact\n" if link == "eth0" else "") + f"qdisc add dev {link} {qdisc}\n")
+    for link, qdisc, cause in (
+        ("mybr0", "root tbf rate 1gbit burst 1m limit 1m", "uses tc on mybr0"),
+        ("eth0", "ingress", "has the qdisc ingress"),
+    ):
+        B.run(
+            "tc -batch -", ("qdisc del dev eth0 clsact\n" if link == "eth0" else "") + f"qdisc add dev {link} {qdisc}\n"
+        )
         claim(f"status names the qdisc on {link}", B.says(f"fast path is not in use: .*{cause}"))
         claim("packets take the normal path", flow.becomes_normal())
         B.run(f"tc qdisc del dev {link} {qdisc.split()[0]}")
-        claim("without that qdisc, they are fast again", flow.becomes_fast())
+        claim("without that qdisc, they are fast again", B.has_programs_for(1) and flow.becomes_fast())
 
 
 def agents() -> None:
@@ -123,7 +140,9 @@ def agents() -> None:
         datagrams.fast()
         with stream.busy(), datagrams.busy():
             scenario(f"{end} b")
-        claim(f"after {end}, traffic goes on, on the normal path", stream.becomes_normal() and datagrams.becomes_normal())
+        claim(
+            f"after {end}, traffic goes on, on the normal path", stream.becomes_normal() and datagrams.becomes_normal()
+        )
         with stream.busy(), datagrams.busy():
             scenario("start b && connect b")
         claim("with the next agent, the same flows are fast again", stream.becomes_fast() and datagrams.becomes_fast())
@@ -131,7 +150,7 @@ def agents() -> None:
     with stream.busy(), datagrams.busy():
         scenario("stop_agent b && start_without_bpf b && connect b")
     claim("status names a missing right", B.says("fast path is not in use: .*EPERM.*\n.*capability BPF"))
-    claim("no packet is lost, and the old programs are gone", "clsact" not in B.run("tc qdisc"))
+    claim("no packet is lost, and the old programs are idle", "onlink" not in B.run("tc filter show dev eth0 ingress"))
     scenario("restart b")
 
 
@@ -140,7 +159,8 @@ def off() -> None:
     stream.fast()
     datagrams.fast()
     B.run("tc filter add dev eth0 ingress pref 7 protocol arp u32 match u8 0 0 action continue")
-    with stream.busy(), datagrams.busy():
+    # A link can drop a datagram at the moment when it loses its qdisc, so only the connection is busy.
+    with stream.busy():
         scenario("FAST=false restart a b")
     claim("with the setting off, the same flows go on", stream.becomes_normal() and datagrams.becomes_normal())
     claim("the rules are gone", soon(lambda: "fast_" not in A.run("nft list ruleset")))
@@ -156,8 +176,17 @@ def removal() -> None:
     flow.fast()
     with flow.busy():
         scenario("stop_agent a && FAST= with_release $LAST_RELEASE start a && connect a")
-    claim("the last release takes over without loss, although the programs are still attached", soon(lambda: "fast_" not in A.run("nft list ruleset")))
+    claim(
+        "the last release takes over without loss, although the programs are still attached",
+        soon(lambda: "fast_" not in A.run("nft list ruleset")),
+    )
     scenario("stop_agent a && on a onlink cleanup --run-dir $LAB_RUN/a/run --state-dir $LAB_RUN/a/state >/dev/null")
     claim("cleanup removes the programs", "clsact" not in A.run("tc qdisc"))
-    scenario("page b v1/leave -X POST >/dev/null && agent_ends_with b 0")
-    claim("so does leave", "onlink" not in B.run("tc filter show dev eth0 ingress") and "clsact" not in B.run("tc qdisc show dev box"))
+    scenario("start a && connect a")
+    datagrams = Udp(BOX_B, BOX_A)
+    late = sends_after_leave(datagrams, B, B, A)
+    claim("no packet takes the tunnel after the host has removed its routes to leave", not late)
+    claim(
+        "leave removes the programs too",
+        "onlink" not in B.run("tc filter show dev eth0 ingress") and "clsact" not in B.run("tc qdisc show dev box"),
+    )

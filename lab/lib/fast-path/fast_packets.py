@@ -3,8 +3,28 @@
 import socket
 import struct
 
-from fast_flows import IP_MTU, IP_MTU_DISCOVER, UDP_SEGMENT, Tcp, Udp, after_a_lease, waiting
-from fast_lab import BOX_A, BOX_B, BOX_C, A, B, C, Place, claim, plain_cards, scenario, soon
+from fast_flows import (
+    IP_MTU,
+    IP_MTU_DISCOVER,
+    UDP_SEGMENT,
+    Tcp,
+    Udp,
+    after_a_lease,
+    waiting,
+)
+from fast_lab import (
+    BOX_A,
+    BOX_B,
+    BOX_C,
+    A,
+    B,
+    C,
+    Place,
+    claim,
+    plain_cards,
+    scenario,
+    soon,
+)
 
 
 def flows() -> None:
@@ -32,7 +52,9 @@ def flows() -> None:
 
 
 def without_ids(packet: bytes, headers: int) -> bytes:
-    return b"".join(packet[at : at + 4] + packet[at + 6 : at + 10] + packet[at + 12 : at + 20] for at in (0, 20)[:headers])
+    return b"".join(
+        packet[at : at + 4] + packet[at + 6 : at + 10] + packet[at + 12 : at + 20] for at in (0, 20)[:headers]
+    )
 
 
 def headers() -> None:
@@ -47,7 +69,10 @@ def headers() -> None:
             fast = flow.becomes_fast()
             sent = {without_ids(packet, 2) for packet in waiting(wire) if packet[42:44] == port}
             received = {without_ids(packet, 1) for packet in waiting(inside) if packet[20:22] == port}
-        claim(f"fast and normal packets are equal with TOS {tos:#x} and TTL {ttl}", fast and len(sent) == len(received) == 1)
+        claim(
+            f"fast and normal packets are equal with TOS {tos:#x} and TTL {ttl}",
+            fast and len(sent) == len(received) == 1,
+        )
 
     flow.server.setsockopt(socket.IPPROTO_IP, socket.IP_TOS, 2)
     flow.fast()
@@ -98,7 +123,10 @@ def offloads() -> None:
         for first in range(0, 2000, 20):
             datagrams.client.send(b"".join(struct.pack("I96x", first + i) for i in range(20)))
             numbers += sorted(struct.unpack("I96x", datagrams.server.recv(200))[0] for _ in range(20))
-        claim("UDP with segmentation offload is fast and complete", numbers == list(range(2000)) and A.through_tunnel()[1] < before + 50)
+        claim(
+            "UDP with segmentation offload is fast and complete",
+            numbers == list(range(2000)) and A.through_tunnel()[1] < before + 50,
+        )
         forwarding_container()
 
 
@@ -133,14 +161,15 @@ def translation() -> None:
         chain in { type nat hook prerouting priority -100; ip daddr 10.96.0.1 dnat to 10.42.2.1; }
         chain out { type nat hook postrouting priority 80; ct status dnat masquerade random; }; }""")
     B.nft("""table ip service {
-        chain in { type nat hook prerouting priority -100; ip daddr 10.42.2.1 th dport 5000-30000 dnat to 10.42.2.2; }; }""")
+        chain in { type nat hook prerouting priority -100
+            ip daddr 10.42.2.1 th dport 5000-30000 dnat to 10.42.2.2; }; }""")
     with plain_cards(A, B):
         for filtered in (1, 0):
             for host in (A, B):
                 host.sysctl("bridge/bridge-nf-call-iptables", filtered)
             stream, datagrams = Tcp(address="10.96.0.1"), Udp(address="10.96.0.1")
             claim(
-                f"a service address, masquerading and a published port are fast, with bridge-nf-call-iptables={filtered}",
+                f"a service address, masquerading and a published port are fast; bridge-nf-call-iptables={filtered}",
                 bulk_is_fast(stream) and datagrams.becomes_fast() and datagrams.seen_as[0] == "10.42.1.0",
             )
     for host in (A, B):

@@ -6,7 +6,23 @@ import struct
 from collections.abc import Callable
 
 from fast_flows import Tcp, Udp, after_a_lease, drain, ip_packet, waiting
-from fast_lab import BOX_A, BOX_B, BOX_C, ROUTER, A, B, C, Place, add_container, begin, claim, finish, plain_cards, scenario, soon
+from fast_lab import (
+    BOX_A,
+    BOX_B,
+    BOX_C,
+    ROUTER,
+    A,
+    B,
+    C,
+    Place,
+    add_container,
+    begin,
+    claim,
+    finish,
+    plain_cards,
+    scenario,
+    soon,
+)
 
 # These values are from linux/rtnetlink.h and linux/netfilter/nfnetlink.h.
 RTNLGRP_IPV4_ROUTE, RTM_DELROUTE = 7, 25
@@ -37,7 +53,10 @@ def guard() -> None:
 
 def firewall() -> None:
     flow = Udp()
-    for host, hook, rule in ((A, "forward", f"udp dport {flow.port}"), (B, "input", f"ip protocol 4 @nh,336,16 {flow.port}")):
+    for host, hook, rule in (
+        (A, "forward", f"udp dport {flow.port}"),
+        (B, "input", f"ip protocol 4 @nh,336,16 {flow.port}"),
+    ):
         table = f"table ip user {{ chain user {{ type filter hook {hook} priority 0; {rule} drop; }}; }}"
         passes = flow.passes_after(after_a_lease(functools.partial(host.nft, table)))
         claim(f"the user's rule in the hook {hook} holds after one lease", not passes)
@@ -62,7 +81,10 @@ def firewall() -> None:
     A.nft("flush ruleset\n" + saved)
     claim("a saved ruleset loads, and flows are fast again", Udp().becomes_fast())
     A.nft("flush ruleset")
-    claim("after 'flush ruleset', the agent restores its rules, and flows are fast again", soon(lambda: "fast_busy" in A.run("nft list ruleset")) and Udp().becomes_fast())
+    claim(
+        "after 'flush ruleset', the agent restores its rules, and flows are fast again",
+        soon(lambda: "fast_busy" in A.run("nft list ruleset")) and Udp().becomes_fast(),
+    )
 
 
 def await_event(events: socket.socket, matches: Callable[[bytes], object]) -> None:
@@ -90,22 +112,21 @@ def rule_ends() -> None:
     scenario("restart b")
 
 
-def peer_ends() -> None:
-    flow = Udp(BOX_A, BOX_C, (A,))
-
-    def leave() -> None:
-        with subscribe(A, socket.NETLINK_ROUTE, RTNLGRP_IPV4_ROUTE) as events:
-            begin("page c v1/leave -X POST >/dev/null && agent_ends_with c 0")
-            subnet = socket.inet_aton("10.42.3.0")
-            await_event(events, lambda message: message[4] == RTM_DELROUTE and subnet in message)
-
-    with C.capture() as wire:
-        flow.fast()
+def sends_after_leave(flow: Udp, sender: Place, leaving: Place, receiver: Place) -> bool:
+    """Returns whether a datagram reaches the receiver's host just after the sender's host has lost its route there."""
+    subnet = socket.inet_aton(f"10.42.{receiver.address[-1]}.0")
+    flow.fast()
+    with receiver.capture() as wire, subscribe(sender, socket.NETLINK_ROUTE, RTNLGRP_IPV4_ROUTE) as events:
         with flow.busy(flow.send):
-            leave()
+            begin(f"page {leaving.name} v1/leave -X POST >/dev/null && agent_ends_with {leaving.name} 0")
+            await_event(events, lambda message: message[4] == RTM_DELROUTE and subnet in message)
             flow.send(b"later", 3)
         finish()
-        late = [packet for packet in waiting(wire) if packet[9] == 4 and packet.endswith(b"later")]
+        return any(packet[9] == 4 and packet.endswith(b"later") for packet in waiting(wire))
+
+
+def peer_ends() -> None:
+    late = sends_after_leave(Udp(BOX_A, BOX_C, (A,)), A, C, C)
     claim("no packet takes the tunnel after the agent has removed the peer's route", not late)
     scenario("start c && connect c")
 
@@ -122,7 +143,10 @@ def encryption() -> None:
             soon(lambda: "traffic with c is encrypted" in A.log()[start:], 0.001)
             outward.send(b"later", 3)
         finish()
-        claim("no plain text leaves once the pair is reported as encrypted", not any(packet.endswith(b"later") for packet in waiting(wire)))
+        claim(
+            "no plain text leaves once the pair is reported as encrypted",
+            not any(packet.endswith(b"later") for packet in waiting(wire)),
+        )
         claim("the encrypted packets arrive", b"later" in drain(outward.server))
         drain(inward.server)
         soon(lambda: "dir in" in A.run(f"ip xfrm policy list src {C.address}/32 proto 4"))
@@ -146,7 +170,6 @@ def flooding() -> None:
     B.run("bridge link set dev box learning off")
     B.ip("link set mybr0 type bridge fdb_flush")
     B.says(r"for 1 container;.*\n.*not for box")
-    soon(lambda: "onlink" in B.run("tc filter show dev wrong egress"))
     flow = Udp(hosts=(B,))
     flow.client.settimeout(10)
     flow.server.settimeout(10)
@@ -155,4 +178,5 @@ def flooding() -> None:
     B.ip("link del wrong")
     B.run("bridge link set dev box learning on")
     B.run("tc qdisc del dev box root")
+    B.has_programs_for(1)
     flow.fast()

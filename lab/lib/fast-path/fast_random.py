@@ -7,11 +7,23 @@ import random
 import socket
 import struct
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from multiprocessing.synchronize import Event
 
 from fast_flows import DONT_FRAGMENT, Udp, checksum, ip_packet, waiting
-from fast_lab import BOX_A, BOX_B, BOX_C, A, B, Place, add_container, claim, scenario, soon
+from fast_lab import (
+    BOX_A,
+    BOX_B,
+    BOX_C,
+    A,
+    B,
+    Place,
+    add_container,
+    claim,
+    scenario,
+    soon,
+)
 
 SEED = 107
 FIRST_PORT = 31000
@@ -45,7 +57,11 @@ class RawFlow:
 
 
 def random_fields(chance: random.Random) -> dict[str, int]:
-    return {"tos": chance.choice((0, 1, 2, 3, 0x10, 0xB8)), "ttl": chance.choice((3, 64, 255)), "flags": chance.choice((0, DONT_FRAGMENT))}
+    return {
+        "tos": chance.choice((0, 1, 2, 3, 0x10, 0xB8)),
+        "ttl": chance.choice((3, 64, 255)),
+        "flags": chance.choice((0, DONT_FRAGMENT)),
+    }
 
 
 def received_in_one_run(is_on: bool) -> list[bytes]:
@@ -55,7 +71,10 @@ def received_in_one_run(is_on: bool) -> list[bytes]:
         host.run("conntrack -F")
     boxes = (BOX_A, BOX_B)
     senders = [box.open(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_RAW) for box in boxes]
-    flows = [RawFlow(FIRST_PORT + n, (6, 17)[n % 2], chance.choice((BOX_B.address, SERVICE)), random_fields(chance)) for n in range(8)]
+    flows = [
+        RawFlow(FIRST_PORT + n, (6, 17)[n % 2], chance.choice((BOX_B.address, SERVICE)), random_fields(chance))
+        for n in range(8)
+    ]
 
     def send(way: int, packet: bytes) -> None:
         senders[way].sendto(packet, (socket.inet_ntoa(packet[16:20]), 0))
@@ -71,7 +90,7 @@ def received_in_one_run(is_on: bool) -> list[bytes]:
             send(way, flow.packet(way, b"", flags))
             # The next packet must not reach the other host before this one.
             time.sleep(0.05)
-    if is_on and not soon(lambda: all([is_fast(flow) for flow in flows])):
+    if is_on and not soon(lambda: sum(map(is_fast, flows)) == len(flows)):
         raise OSError("the flows do not become fast")
 
     taps = [box.capture() for box in boxes]
@@ -82,19 +101,33 @@ def received_in_one_run(is_on: bool) -> list[bytes]:
             odd = [random_fields(chance), {"options": 4}, {"ttl": 2}, {"flags": MORE_FRAGMENTS}]
             data = COMPARED + chance.randbytes(chance.choice((0, 1, 100, 700, 1400)))
             flags = ACK | chance.choice([0, PSH] * 10 + [URG, ECE])
-            send(way, flow.packet(way, data, flags, id=1 + number + i, **(chance.choice(odd) if chance.random() < 0.05 else {})))
+            send(
+                way,
+                flow.packet(
+                    way, data, flags, id=1 + number + i, **(chance.choice(odd) if chance.random() < 0.05 else {})
+                ),
+            )
         # TCP must stay within its window, which only connection tracking checks here.
         time.sleep(0.02)
         send(1 - way, flow.packet(1 - way, b""))
     time.sleep(0.5)
     normal = sum(A.through_tunnel()) - sum(before)
-    claim(f"{'few' if is_on else 'all'} packets take the normal path", normal < 1000 if is_on else normal > 1900, normal)
+    claim(
+        f"{'few' if is_on else 'all'} packets take the normal path", normal < 1000 if is_on else normal > 1900, normal
+    )
     arrived = [(box, packet) for box, tap in zip(boxes, taps) for packet in waiting(tap)]
-    return sorted(packet for box, packet in arrived if COMPARED in packet and packet[9] != 1 and packet[16:20] == socket.inet_aton(box.address))
+    return sorted(
+        packet
+        for box, packet in arrived
+        if COMPARED in packet and packet[9] != 1 and packet[16:20] == socket.inet_aton(box.address)
+    )
 
 
 def same_packets() -> None:
-    A.nft(f"table ip service {{ chain in {{ type nat hook prerouting priority -100; ip daddr {SERVICE} dnat to {BOX_B.address}; }}; }}")
+    A.nft(
+        f"""table ip service {{ chain in {{ type nat hook prerouting priority -100
+        ip daddr {SERVICE} dnat to {BOX_B.address}; }}; }}"""
+    )
     # The kernels of the containers know nothing of these flows, and must not answer.
     deaf = ("prerouting priority -500", f"th dport {FIRST_PORT}-{FIRST_PORT + 99} drop")
     with BOX_A.rule(*deaf), BOX_B.rule(*deaf):
@@ -102,7 +135,11 @@ def same_packets() -> None:
         scenario("FAST=false restart a b")
         normal = received_in_one_run(False)
     A.nft("delete table ip service")
-    claim("the containers get the same packets with the setting on and off", len(normal) > 1800 and fast == normal, (len(fast), len(normal)))
+    claim(
+        "the containers get the same packets with the setting on and off",
+        len(normal) > 1800 and fast == normal,
+        (len(fast), len(normal)),
+    )
     scenario("restart a b")
 
 
@@ -119,8 +156,9 @@ def flood(flows: list[tuple[Udp, Place]], processor: int, ended: Event) -> None:
 def right_container() -> None:
     chance = random.Random(SEED)
     boxes = [BOX_B, add_container(B, "second", "10.42.2.3"), BOX_C]
+    B.has_programs_for(2)
     flows = [(Udp(BOX_A, box, (A,) if box == BOX_C else (A, B)), box) for box in boxes * 4]
-    soon(lambda: all([max(flow.normal_share()) < 0.5 for flow, _ in flows]))
+    soon(lambda: max(share for flow, _ in flows for share in flow.normal_share()) < 0.5)
     taps = {box: box.capture() for box in boxes}
     right, wrong = 0, 0
 
@@ -146,7 +184,12 @@ def right_container() -> None:
         count()
         A.ip(f"route del {BOX_B.address}")
 
-    changes = [with_rule, with_route, lambda: B.ip("link set mybr0 type bridge fdb_flush"), lambda: A.ip("route del 10.42.2.0/24 dev tunl0") if "tunl0" in A.run("ip route show 10.42.2.0/24") else None]
+    changes: list[Callable[[], object]] = [
+        with_rule,
+        with_route,
+        lambda: B.ip("link set mybr0 type bridge fdb_flush"),
+        lambda: A.ip("route del 10.42.2.0/24 dev tunl0") if "tunl0" in A.run("ip route show 10.42.2.0/24") else None,
+    ]
     ended = multiprocessing.Event()
     senders = [multiprocessing.Process(target=flood, args=(flows[n::2], n, ended)) for n in (0, 1)]
     before = A.metrics()['onlink_fast_path_packets_total{direction="transmit"}']
@@ -165,5 +208,9 @@ def right_container() -> None:
             sender.join()
     count()
     fast = A.metrics()['onlink_fast_path_packets_total{direction="transmit"}'] - before
-    claim("no packet reaches the wrong container while routes, rules and encryption change", fast > 1000 and right > 1000 and not wrong, f"{fast:.0f} fast, {right} right, {wrong} wrong")
+    claim(
+        "no packet reaches the wrong container while routes, rules and encryption change",
+        fast > 1000 and right > 1000 and not wrong,
+        f"{fast:.0f} fast, {right} right, {wrong} wrong",
+    )
     B.ip("link del second")
