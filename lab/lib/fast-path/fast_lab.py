@@ -115,10 +115,13 @@ class Place:
         tap.bind((link, ETH_P_ALL))
         return tap
 
+    def table(self, name: str) -> str:
+        with self.entered():
+            return Path("/proc/thread-self/net", name).read_text()
+
     def through_tunnel(self) -> tuple[int, int]:
         """Returns the packets that tunl0 has received and sent. Those have taken the normal path."""
-        with self.entered():
-            fields = Path("/proc/thread-self/net/dev").read_text().split("tunl0:")[1].split()
+        fields = self.table("dev").split("tunl0:")[1].split()
         return int(fields[1]), int(fields[9])
 
     def page(self, path: str) -> str:

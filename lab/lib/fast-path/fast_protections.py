@@ -3,7 +3,6 @@
 import functools
 import socket
 import struct
-from collections.abc import Callable
 
 from fast_flows import Tcp, Udp, after_a_lease, drain, ip_packet, waiting
 from fast_lab import (
@@ -24,8 +23,7 @@ from fast_lab import (
     soon,
 )
 
-# These values are from linux/rtnetlink.h and linux/netfilter/nfnetlink.h.
-RTNLGRP_IPV4_ROUTE, RTM_DELROUTE = 7, 25
+# These values are from linux/netlink.h and linux/netfilter/nfnetlink.h.
 NETLINK_NETFILTER, NFNLGRP_NFTABLES = 12, 7
 
 
@@ -87,25 +85,16 @@ def firewall() -> None:
     )
 
 
-def await_event(events: socket.socket, matches: Callable[[bytes], object]) -> None:
-    while not matches(events.recv(65536)):
-        pass
-
-
-def subscribe(host: Place, family: int, group: int) -> socket.socket:
-    events = host.open(socket.AF_NETLINK, socket.SOCK_RAW, family)
-    events.bind((0, 1 << (group - 1)))
-    return events
-
-
 def rule_ends() -> None:
     """The agent is killed, so its programs still have leases when the next agent starts."""
     flow = Udp()
 
     def remove_rule() -> None:
-        with subscribe(B, NETLINK_NETFILTER, NFNLGRP_NFTABLES) as events:
+        with B.open(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as events:
+            events.bind((0, 1 << (NFNLGRP_NFTABLES - 1)))
             begin("kill_agent b && RULES='*:icmp' start b")
-            await_event(events, lambda message: b"onlink-access" in message)
+            while b"onlink-access" not in events.recv(65536):
+                pass
 
     claim("no packet passes after the agent has removed an access rule", not flow.passes_after(remove_rule))
     finish()
@@ -114,12 +103,13 @@ def rule_ends() -> None:
 
 def sends_after_leave(flow: Udp, sender: Place, leaving: Place, receiver: Place) -> bool:
     """Returns whether a datagram reaches the receiver's host just after the sender's host has lost its route there."""
-    subnet = socket.inet_aton(f"10.42.{receiver.address[-1]}.0")
+    # /proc/net/route has the destination 10.42.N.0 as a little-endian number.
+    route = f"tunl0\t000{receiver.address[-1]}2A0A\t"
     flow.fast()
-    with receiver.capture() as wire, subscribe(sender, socket.NETLINK_ROUTE, RTNLGRP_IPV4_ROUTE) as events:
+    with receiver.capture() as wire:
         with flow.busy(flow.send):
             begin(f"page {leaving.name} v1/leave -X POST >/dev/null && agent_ends_with {leaving.name} 0")
-            await_event(events, lambda message: message[4] == RTM_DELROUTE and subnet in message)
+            soon(lambda: route not in sender.table("route"), 0.001)
             flow.send(b"later", 3)
         finish()
         return any(packet[9] == 4 and packet.endswith(b"later") for packet in waiting(wire))
