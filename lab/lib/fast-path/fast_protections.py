@@ -23,7 +23,8 @@ from fast_lab import (
     soon,
 )
 
-# These values are from linux/netlink.h and linux/netfilter/nfnetlink.h.
+# These values are from linux/netlink.h, linux/xfrm.h and linux/netfilter/nfnetlink.h.
+NETLINK_XFRM, XFRMNLGRP_POLICY = 6, 4
 NETLINK_NETFILTER, NFNLGRP_NFTABLES = 12, 7
 
 
@@ -121,6 +122,11 @@ def peer_ends() -> None:
     scenario("start c && connect c")
 
 
+def is_policy_for_sending(message: bytes) -> bool:
+    """The message has a header of 16 bytes and a struct xfrm_userpolicy_info, whose direction 1 is "out"."""
+    return message[16 + 44] == socket.IPPROTO_IPIP and message[16 + 160] == 1
+
+
 def encryption() -> None:
     """A prefers encryption all the time, and C begins to prefer it."""
     outward, inward = Udp(BOX_A, BOX_C, (A,)), Udp(BOX_C, BOX_A, (A,))
@@ -129,12 +135,19 @@ def encryption() -> None:
         inward.fast()
         with outward.busy(outward.send), inward.busy(inward.send):
             start = len(A.log())
-            begin("stop_agent c && start c --encrypt prefer")
+            with A.open(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_XFRM) as events:
+                events.bind((0, 1 << (XFRMNLGRP_POLICY - 1)))
+                begin("stop_agent c && start c --encrypt prefer")
+                while not is_policy_for_sending(events.recv(65536)):
+                    pass
+                # The agent reports the pair later. With its next policy, it must have finished the previous one.
+                events.recv(65536)
+            outward.send(b"later", 3)
             soon(lambda: "traffic with c is encrypted" in A.log()[start:], 0.001)
             outward.send(b"later", 3)
         finish()
         claim(
-            "no plain text leaves once the pair is reported as encrypted",
+            "no plain text leaves after the policy, or once the pair is reported as encrypted",
             not any(packet.endswith(b"later") for packet in waiting(wire)),
         )
         claim("the encrypted packets arrive", b"later" in drain(outward.server))
