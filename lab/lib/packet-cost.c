@@ -169,8 +169,8 @@ static double burst(struct path *path) {
 // a flow, and its agent needs up to a second.
 static void warm_up(struct path *paths, int count) {
   usleep(2100000);
-  for (int i = 0; i < count; i++) {
-    for (int bursts = load == FLOWS ? 30 : 400; bursts > 0; bursts--) burst(&paths[i]);
+  for (int bursts = load == FLOWS ? 25 : 400; bursts > 0; bursts--) {
+    for (int i = 0; i < count; i++) burst(&paths[i]);
   }
   usleep(1500000);
 }
