@@ -100,6 +100,10 @@ accept-keys: true
 # Containers then use the lower half. Needs dns and bridge.
 #dhcp: false
 
+# Whether eBPF programs let busy TCP and UDP connections between containers skip the bridge, netfilter and the
+# tunnel link. Needs Linux 6.1, bridge, masquerade and plain IPIP.
+#fast-path: false
+
 # A service that a program on this host offers; at most 32. On hosts with dns, NAME.onlink then leads to this
 # host's address in the mesh.
 #service: [none]

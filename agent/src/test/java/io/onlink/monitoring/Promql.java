@@ -46,7 +46,9 @@ final class Promql {
         List<String> bare = new ArrayList<>();
         Matcher matcher = COUNTED.matcher(expression);
         while (matcher.find()) {
-            if (!expression.substring(0, matcher.start()).matches("(?s).*\\b(rate|irate|increase|changes|resets)\\($")) {
+            if (!expression
+                    .substring(0, matcher.start())
+                    .matches("(?s).*\\b(rate|irate|increase|changes|resets)\\($")) {
                 bare.add(matcher.group(1));
             }
         }
