@@ -16,7 +16,7 @@ CLONE_NEWNET = 0x40000000
 SO_RCVBUFFORCE = 33
 ETH_P_ALL = 3
 # This is the limit of all waits, in seconds. An emulated processor is slow.
-PATIENCE = 60
+PATIENCE = 120
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 

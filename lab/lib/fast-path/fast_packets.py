@@ -2,6 +2,7 @@
 
 import socket
 import struct
+import time
 
 from fast_flows import (
     IP_MTU,
@@ -35,10 +36,11 @@ def flows() -> None:
     claim("explain says so", "in use for busy connections" in A.page(f"v1/explain/{BOX_B.address}"))
     stream.client.close()
     stream.server.close()
-    # The counters also count the probes, whose packets are smaller than the tolerance.
-    before = A.metrics()
+    began, before = time.monotonic(), A.metrics()
     datagrams.exchange(1000, 972)
     added = {name: value - before.get(name, 0) for name, value in A.metrics().items()}
+    # The counters also count the probes of two peers.
+    most = 1010 + 8 * (time.monotonic() - began)
     for way in ("receive", "transmit"):
         series = {
             f"onlink_tunnel_{way}_%s_total": 1000,
@@ -46,7 +48,7 @@ def flows() -> None:
             f'onlink_peer_{way}_%s_total{{peer="b"}}': 1020,
         }
         seen = [(added[name % "packets"], added[name % "bytes"] / size) for name, size in series.items()]
-        claim(f"tunnel, carrier and peer {way} 1,000 packets", all(1000 <= n < 1019 for two in seen for n in two), seen)
+        claim(f"tunnel, carrier and peer {way} 1,000 packets", all(1000 <= n < most for two in seen for n in two), seen)
         fast = added[f'onlink_fast_path_packets_total{{direction="{way}"}}']
         claim("most of them count as fast", 500 < fast < 1000, fast)
 

@@ -45,7 +45,8 @@ final class FastPathObstacles {
         Problem note = note(refusal.text());
         if (refusal.errno().equals(Errno.name(Errno.EPERM))) {
             return note.advise("the agent needs the capability BPF and the system call bpf. 'onlink doctor --fix' gives"
-                    + " both to the service; a container needs '--cap-add BPF'");
+                    + " both to the service; a container needs '--cap-add BPF', and with Podman 4 also"
+                    + " '--security-opt seccomp=unconfined'");
         }
         return note.advise("the kernel needs cls_bpf, nft_numgen and the labels of connection tracking, and no other"
                 + " filter may have that preference; restart the agent to try again");
