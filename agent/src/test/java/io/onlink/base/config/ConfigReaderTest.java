@@ -110,6 +110,7 @@ class ConfigReaderTest {
                         "names: false  # default",
                         "dns: false  # default",
                         "dhcp: false  # default",
+                        "fast-path: false  # default",
                         "service: none  # default",
                         "service-hosts: none  # default",
                         "cni: none  # default",
