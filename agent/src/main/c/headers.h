@@ -81,11 +81,13 @@ INLINE bool has_ipsec(struct __sk_buff *skb) {
 }
 
 // Some network cards leave the headers where a program cannot read them. The kernel would move them later anyway.
+// Moving can copy the packet's header, so packets that are visibly no IPIP are left alone.
 INLINE void pull_headers(struct __sk_buff *skb) {
   const __u32 wanted = ETH_HLEN + 2 * IP_BYTES + sizeof(struct tcphdr);
-  if ((void *)(long)skb->data + wanted > (void *)(long)skb->data_end) {
-    bpf_skb_pull_data(skb, skb->len < wanted ? skb->len : wanted);
-  }
+  const void *start = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
+  const struct iphdr *outer = start + ETH_HLEN;
+  if (start + wanted <= end || ((void *)(outer + 1) <= end && outer->protocol != IPPROTO_IPIP)) return;
+  bpf_skb_pull_data(skb, skb->len < wanted ? skb->len : wanted);
 }
 
 // Fills "to" and "details". Returns false for a packet that must take the normal path: only TCP and UDP in ordinary
