@@ -46,8 +46,11 @@ def guard() -> None:
     before = A.through_tunnel()[0]
     claim("a handmade packet with the peer's address arrives", forgery_arrives(flow))
     claim("it uses the lease", A.through_tunnel()[0] < before + 100)
+    # A peer's first probes count too, if they have come before its gossip.
+    before = A.counter("counter ip onlink stranger")
     claim("with another outer source, it does not arrive", not forgery_arrives(flow, "192.0.2.9"))
-    claim("the guard counts it", A.counter("counter ip onlink stranger") == 10)
+    after = A.counter("counter ip onlink stranger")
+    claim("the guard counts it", after - before == 10, f"from {before} to {after}")
 
 
 def firewall() -> None:
