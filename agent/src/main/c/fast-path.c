@@ -33,6 +33,9 @@
 #define SENDERS 8192
 #define PEERS 16384
 
+// Other filters write the minor number of a class to tc_index. Such numbers are small, so those of tickets are large.
+#define FIRST_TICKET (0x10000 - TICKETS)
+
 // LeaseRules.java adds this tc class to the priority of the packets that may get a lease.
 #define TAG 0x51140100
 #define PLAIN_PRIORITY 0xf
@@ -136,7 +139,7 @@ INLINE bool reaches_sender(const struct headers *delivered) {
 INLINE void give_ticket(struct __sk_buff *skb, const struct scratch *my, __u64 generation, __u64 now, __u64 until) {
   const __u64 number = bpf_get_prandom_u32() % TICKETS;
   struct ticket *ticket = element(&tickets, number);
-  if (number == 0 || !ticket) return;
+  if (!ticket) return;
   const __u64 taken_until = ticket->taken_until;
   if (taken_until > now ||
       __sync_val_compare_and_swap(&ticket->taken_until, taken_until, now + TICKET_NANOS) != taken_until) {
@@ -146,11 +149,11 @@ INLINE void give_ticket(struct __sk_buff *skb, const struct scratch *my, __u64 g
   ticket->lease_until = until;
   ticket->before = my->headers;
   ticket->details = my->details;
-  skb->tc_index = number;
+  skb->tc_index = FIRST_TICKET + number;
 }
 
 // Copies the packet's ticket into the scratch memory, and frees the ticket. Returns false if it is that of another
-// packet: the kernel copies the number to all segments of a large packet, and other filters can write tc_index too.
+// packet: the kernel copies the number to all segments of a large packet, and a class can have such a number too.
 INLINE bool take_ticket(__u64 number, struct scratch *my) {
   struct ticket *ticket = element(&tickets, number);
   if (!ticket) return false;
@@ -225,8 +228,8 @@ INLINE bool has_counters(const __be32 *peer, const struct scratch *my) {
 INLINE void leave(struct __sk_buff *skb, const bool tunnelled) {
   const bool tagged = (skb->priority & ~PLAIN_PRIORITY) == TAG;
   if (tagged) skb->priority &= PLAIN_PRIORITY;
-  const __u64 number = skb->tc_index;
-  if (number == 0) return;
+  if (skb->tc_index < FIRST_TICKET) return;
+  const __u64 number = skb->tc_index - FIRST_TICKET;
   skb->tc_index = 0;
 
   struct scratch *my = element(&scratch, 0);
