@@ -12,14 +12,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This class keeps the programs on the links of a {@link Placement}. The uplink gets filters of tc, because other
- * filters must come first there. A veth gets them only if the kernel has no tcx. One thread at a time may use this
- * class.
+ * This class keeps the programs on the links of a {@link Placement}. It prefers tcx, because a link drops packets for a
+ * moment when it gets or loses the qdisc that filters need. If the uplink has other filters or programs, those must
+ * see each arriving packet, so the uplink then gets filters. One thread at a time may use this class.
  */
 final class Attachments implements AutoCloseable {
     /**
@@ -42,6 +43,13 @@ final class Attachments implements AutoCloseable {
     private final Map<Integer, TcxLinks> withTcx = new HashMap<>();
     private final Set<Integer> withFilters = new HashSet<>();
 
+    /** These are the links that fast packets pass or skip. */
+    private List<Port> watched = List.of();
+
+    /** These are the indexes of the watched links on which another process uses tcx. */
+    private Set<Integer> withOtherTcx = Set.of();
+
+    private volatile boolean kernelHasTcx = true;
     private String lastUplink = "";
     private boolean settled;
     private Placement placement = Placement.blocked("the agent is starting");
@@ -67,13 +75,22 @@ final class Attachments implements AutoCloseable {
         if (refusal != null) {
             throw refusal;
         }
-        if (!changes.isDue(!settled || !uplink.equals(lastUplink), now)) {
+        // The kernel announces no change of tcx.
+        if (!changes.isDue(
+                !settled || !uplink.equals(lastUplink) || !findOtherTcx().equals(withOtherTcx), now)) {
             return placement;
         }
         settled = false;
         lastUplink = uplink;
         List<Port> links = filters.ports();
-        Map<Integer, TcUse> uses = filters.uses();
+        Map<Integer, TcUse> uses = new HashMap<>(filters.uses());
+        watched = links.stream()
+                .filter(link ->
+                        link.master() != 0 || List.of(uplink, tunnel, bridge).contains(link.name()))
+                .toList();
+        withOtherTcx = findOtherTcx();
+        withOtherTcx.forEach(
+                index -> uses.put(index, uses.getOrDefault(index, TcUse.NONE).withOtherFilters()));
         Placement allowed = Placement.of(links, uses, uplink, tunnel, bridge);
         Set<Integer> kept = allowed.veths().stream().map(Port::index).collect(Collectors.toCollection(HashSet::new));
         // Without a veth, the uplink's programs give no lease. They stay, so that the uplink loses no packet.
@@ -81,18 +98,31 @@ final class Attachments implements AutoCloseable {
         detachAllBut(kept, uses);
 
         Port card = allowed.uplink().orElse(null);
-        if (card != null && !attachFilters(card, uses, "from_uplink", "to_uplink")) {
+        if (card != null && !attachToUplink(card, uses.getOrDefault(card.index(), TcUse.NONE))) {
             return placement;
         }
         List<Port> veths = new ArrayList<>();
         for (Port veth : allowed.veths()) {
-            if (attachToVeth(veth, uses, now)) {
+            if (attachToVeth(veth, uses.getOrDefault(veth.index(), TcUse.NONE), now)) {
                 veths.add(veth);
             }
         }
         placement = new Placement(allowed.uplink(), allowed.obstacle(), veths, allowed.limited());
         settled = veths.size() == allowed.veths().size();
         return placement;
+    }
+
+    /** Returns false once the kernel has refused tcx. Any thread may call this. */
+    boolean kernelHasTcx() {
+        return kernelHasTcx;
+    }
+
+    private Set<Integer> findOtherTcx() {
+        return watched.stream()
+                .filter(link -> kernelHasTcx
+                        && TcxLinks.count(link) > (withTcx.containsKey(link.index()) ? TcxLinks.PROGRAMS : 0))
+                .map(Port::index)
+                .collect(Collectors.toSet());
     }
 
     private void detachAllBut(Set<Integer> kept, Map<Integer, TcUse> uses) throws KernelException {
@@ -113,30 +143,48 @@ final class Attachments implements AutoCloseable {
         }
     }
 
-    /** Returns whether the veth has the programs now. */
-    private boolean attachToVeth(Port veth, Map<Integer, TcUse> uses, long now) throws KernelException {
-        if (!seenAt.containsKey(veth.index())) {
-            try {
-                TcxLinks.attach(veth, leases.program("from_container"), leases.program("to_container"))
-                        .ifPresent(programs -> withTcx.put(veth.index(), programs));
-            } catch (KernelException e) {
-                throwUnlessPassing(e);
-                return false;
+    /** Returns whether the uplink has the programs now. */
+    private boolean attachToUplink(Port uplink, TcUse use) throws KernelException {
+        if (use.clsact() || use.otherFilters()) {
+            TcxLinks earlier = withTcx.remove(uplink.index());
+            if (earlier != null) {
+                earlier.close();
             }
+            return attachFilters(uplink, use, "from_uplink", "to_uplink");
         }
-        long age = now - seenAt.computeIfAbsent(veth.index(), index -> now);
-        if (withTcx.containsKey(veth.index())) {
+        if (attachTcx(uplink, "from_uplink", "to_uplink")) {
             return true;
         }
-        return (age >= SET_UP.toNanos()
-                        || uses.getOrDefault(veth.index(), TcUse.NONE).ownFilters() > 0)
-                && attachFilters(veth, uses, "from_container", "to_container");
+        return !kernelHasTcx && attachFilters(uplink, use, "from_uplink", "to_uplink");
     }
 
-    /** Returns whether the link has the programs now. */
-    private boolean attachFilters(Port link, Map<Integer, TcUse> uses, String ingress, String egress)
-            throws KernelException {
-        TcUse use = uses.getOrDefault(link.index(), TcUse.NONE);
+    /** Returns whether the veth has the programs now. */
+    private boolean attachToVeth(Port veth, TcUse use, long now) throws KernelException {
+        long age = now - seenAt.computeIfAbsent(veth.index(), index -> now);
+        if (attachTcx(veth, "from_container", "to_container")) {
+            return true;
+        }
+        return !kernelHasTcx
+                && (age >= SET_UP.toNanos() || use.ownFilters() > 0)
+                && attachFilters(veth, use, "from_container", "to_container");
+    }
+
+    /** Returns whether the link has the programs by tcx now. */
+    private boolean attachTcx(Port link, String ingress, String egress) throws KernelException {
+        if (kernelHasTcx && !withTcx.containsKey(link.index())) {
+            try {
+                Optional<TcxLinks> programs = TcxLinks.attach(link, leases.program(ingress), leases.program(egress));
+                programs.ifPresent(attached -> withTcx.put(link.index(), attached));
+                kernelHasTcx = programs.isPresent();
+            } catch (KernelException e) {
+                throwUnlessPassing(e);
+            }
+        }
+        return withTcx.containsKey(link.index());
+    }
+
+    /** Returns whether the link has the programs as filters now. */
+    private boolean attachFilters(Port link, TcUse use, String ingress, String egress) throws KernelException {
         if (!use.hasBothPrograms() || !withFilters.contains(link.index())) {
             try {
                 filters.attach(link, use, leases.program(ingress), leases.program(egress));

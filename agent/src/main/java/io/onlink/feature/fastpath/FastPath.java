@@ -281,6 +281,9 @@ public final class FastPath implements Subsystem, Protection {
         if (!now.limited().isEmpty()) {
             to.fact("fast", "not for " + Problem.some(now.limited()) + ", where another program uses tc");
         }
+        if (parts != null && !parts.links.kernelHasTcx()) {
+            to.fact("fast", "a container can lose a few packets 5 s after its start; Linux 6.6 or later avoids that");
+        }
     }
 
     /** Returns whether traffic with this peer can take the fast path, as a text for {@code onlink explain}. */

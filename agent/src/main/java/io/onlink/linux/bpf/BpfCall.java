@@ -14,6 +14,7 @@ public final class BpfCall {
     static final int MAP_DELETE_ELEM = 3;
     static final int MAP_GET_NEXT_KEY = 4;
     static final int PROG_LOAD = 5;
+    static final int PROG_QUERY = 16;
     static final int LINK_CREATE = 28;
 
     /** The C library has no function for this call. Its number is from {@code asm/unistd.h}, and 0 if unknown. */

@@ -81,6 +81,11 @@ public final class BpfFilters implements AutoCloseable {
             return otherFilters || !qdiscs.isEmpty();
         }
 
+        /** Returns the same for a link on which another program uses tcx. */
+        public TcUse withOtherFilters() {
+            return new TcUse(qdiscs, clsact, ownFilters, true);
+        }
+
         public boolean hasBothPrograms() {
             return ownFilters == Hook.values().length;
         }

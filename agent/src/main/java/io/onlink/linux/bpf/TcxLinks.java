@@ -16,6 +16,11 @@ public final class TcxLinks implements AutoCloseable {
     // These values are from linux/bpf.h.
     private static final int BPF_TCX_INGRESS = 46;
     private static final int BPF_TCX_EGRESS = 47;
+    private static final int QUERY_BYTES = 64;
+    private static final int QUERY_COUNT_AT = 24;
+
+    /** This is the number of programs that one object attaches. */
+    public static final int PROGRAMS = 2;
 
     private final List<Integer> fds = new ArrayList<>();
 
@@ -45,6 +50,19 @@ public final class TcxLinks implements AutoCloseable {
             both.fds.add(fd);
         }
         return Optional.of(both);
+    }
+
+    /** Returns how many programs of any process the link has by tcx. That is 0 without tcx, or without the link. */
+    public static int count(BpfFilters.Port link) {
+        int programs = 0;
+        for (int hook : List.of(BPF_TCX_EGRESS, BPF_TCX_INGRESS)) {
+            LibC.Block request = new LibC.Block(QUERY_BYTES);
+            request.buffer.putInt(link.index()).putInt(hook);
+            if (BpfCall.run(BpfCall.PROG_QUERY, request) == 0) {
+                programs += request.buffer.getInt(QUERY_COUNT_AT);
+            }
+        }
+        return programs;
     }
 
     @Override
