@@ -40,7 +40,13 @@ verdict() {
 # Java can also crash with the status 1, so check a refusal of Onlink with ends_with.
 not() { if "$@"; then false; else (($? < 126 && $? != 70)); fi; }
 quiet() { "$@" >/dev/null 2>&1; }
-ended() { ! kill -0 "$1" 2>/dev/null; }
+
+# ended PID: a zombie counts too, because the shell may collect it only when the next process starts.
+ended() {
+  local stat=''
+  { read -r stat <"/proc/$1/stat"; } 2>/dev/null || true
+  [[ ${stat##*) } == Z* ]] || ! kill -0 "$1" 2>/dev/null
+}
 
 # has PATTERN COMMAND...: whether COMMAND prints a line with that extended regular expression, whatever its exit status is.
 has() { grep -qE -- "$1" <<<"$("${@:2}")"; }
