@@ -82,6 +82,9 @@ class Flow:
     def becomes_fast(self, size: int = 100) -> bool:
         return soon(lambda: max(self.normal_share(size)) < 0.5)
 
+    def is_normal(self) -> bool:
+        return all(min(self.normal_share()) >= 1 for _ in range(3))
+
     def becomes_normal(self) -> bool:
         return soon(lambda: min(self.normal_share()) >= 1)
 
@@ -160,9 +163,14 @@ class Udp(Flow):
 
 class Tcp(Flow):
     def __init__(
-        self, one: Place = BOX_A, other: Place = BOX_B, hosts: tuple[Place, ...] = (A, B), address: str = ""
+        self,
+        one: Place = BOX_A,
+        other: Place = BOX_B,
+        hosts: tuple[Place, ...] = (A, B),
+        address: str = "",
+        port: int = 0,
     ) -> None:
-        self.hosts, self.port = hosts, next(PORTS)
+        self.hosts, self.port = hosts, port or next(PORTS)
         with other.open(socket.AF_INET, socket.SOCK_STREAM) as listener:
             listener.bind(("", self.port))
             listener.listen()

@@ -17,6 +17,7 @@ SO_RCVBUFFORCE = 33
 ETH_P_ALL = 3
 # This is the limit of all waits, in seconds. An emulated processor is slow.
 PATIENCE = 120
+HAS_TCX = tuple(map(int, re.findall(r"\d+", os.uname().release)[:2])) >= (6, 6)
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 
@@ -137,7 +138,14 @@ class Place:
 
     def has_programs_for(self, containers: int) -> bool:
         """Waits for that. Without tcx, a veth can drop a datagram at the moment when it gets the programs."""
-        return self.says(rf"fast +in use on eth0 for {containers} container.*\n(?!fast)")
+        return self.says(rf"fast +in use on eth0 for {containers} container.*\n(?!fast +not)")
+
+    def share_uplink(self) -> None:
+        """Prepares the uplink for another program's filters, and waits until Onlink's programs are filters too."""
+        if "clsact" not in self.run("tc qdisc show dev eth0"):
+            self.run("tc qdisc add dev eth0 clsact")
+        if not soon(lambda: "onlink" in self.run("tc filter show dev eth0 ingress"), 0.3):
+            raise OSError("the programs do not become filters")
 
     def metrics(self) -> dict[str, float]:
         lines = (line.rsplit(" ", 1) for line in self.page("metrics").splitlines() if line.startswith("onlink_"))

@@ -1,11 +1,13 @@
 """These trials show that the fast path breaks nothing while connections, containers and agents come and go."""
 
+import contextlib
 import functools
 import socket
 import time
 
+from fast_bpf import dropping_by_tcx
 from fast_flows import Tcp, Udp, after_a_lease, drain, waiting
-from fast_lab import BOX_A, BOX_B, A, B, add_container, claim, scenario, soon
+from fast_lab import BOX_A, BOX_B, HAS_TCX, A, B, add_container, claim, scenario, soon
 from fast_protections import sends_after_leave
 
 FOUR_DAYS = 4 * 86400
@@ -95,6 +97,8 @@ def other_programs() -> None:
         seen,
     )
 
+    A.share_uplink()
+    B.share_uplink()
     for host, side, preference in ((A, "egress", ""), (A, "egress", "pref 1"), (B, "ingress", "")):
         command = (
             f"tc filter add dev eth0 {side} {preference} protocol ip u32 match u16 {flow.port} 0xffff at 42 action drop"
@@ -119,6 +123,9 @@ def other_programs() -> None:
     claim("a CNI plugin can add its qdisc to a new veth", B.says("not for shaped"))
     B.ip("link del shaped")
 
+    if HAS_TCX:
+        other_tcx()
+
     flow.hosts = (B,)
     for link, qdisc, cause in (
         ("mybr0", "root tbf rate 1gbit burst 1m limit 1m", "uses tc on mybr0"),
@@ -131,6 +138,20 @@ def other_programs() -> None:
         claim("packets take the normal path", flow.becomes_normal())
         B.run(f"tc qdisc del dev {link} {qdisc.split()[0]}")
         claim("without that qdisc, they are fast again", B.has_programs_for(1) and flow.becomes_fast())
+
+
+def other_tcx() -> None:
+    """The other program drops datagrams of five bytes, which a lease would let pass."""
+    A.run("tc qdisc del dev eth0 clsact")
+    flow = Udp(BOX_B, BOX_A)
+    flow.fast()
+    with dropping_by_tcx(A, "eth0", length=67):
+        noticed = soon(lambda: "onlink" in A.run("tc filter show dev eth0 ingress"), 0.3)
+        claim("another tcx program on the uplink sees each packet", noticed and not flow.passes_after(lambda: None))
+    with dropping_by_tcx(B, "box", length=47):
+        flow.hosts = (A,)
+        claim("so does one on a veth", B.says("not for box") and not flow.passes_after(lambda: None))
+    B.has_programs_for(1)
 
 
 def agents() -> None:
@@ -154,13 +175,18 @@ def agents() -> None:
     scenario("restart b")
 
 
+def busy_unless_lossy(datagrams: Udp) -> contextlib.AbstractContextManager[None]:
+    """Without tcx, a link can drop a datagram at the moment when it gets or loses its qdisc."""
+    return datagrams.busy() if HAS_TCX else contextlib.nullcontext()
+
+
 def off() -> None:
     stream, datagrams = Tcp(), Udp()
     stream.fast()
     datagrams.fast()
+    B.share_uplink()
     B.run("tc filter add dev eth0 ingress pref 7 protocol arp u32 match u8 0 0 action continue")
-    # A link can drop a datagram at the moment when it loses its qdisc, so only the connection is busy.
-    with stream.busy():
+    with stream.busy(), busy_unless_lossy(datagrams):
         scenario("FAST=false restart a b")
     claim("with the setting off, the same flows go on", stream.becomes_normal() and datagrams.becomes_normal())
     claim("the rules are gone", soon(lambda: "fast_" not in A.run("nft list ruleset")))
@@ -171,7 +197,12 @@ def off() -> None:
 
 
 def removal() -> None:
-    scenario("restart a b")
+    with busy_unless_lossy(Udp()):
+        scenario("restart a b")
+        claim("the setting is turned on again", A.has_programs_for(1) and B.has_programs_for(1))
+    warned = "can lose a few packets" in A.page("v1/status")
+    claim("status warns of lost packets only on a kernel without tcx", warned != HAS_TCX)
+    A.share_uplink()
     flow = Tcp()
     flow.fast()
     with flow.busy():

@@ -4,7 +4,7 @@ import functools
 import socket
 import struct
 
-from fast_flows import Tcp, Udp, after_a_lease, drain, ip_packet, waiting
+from fast_flows import PORTS, Tcp, Udp, after_a_lease, drain, ip_packet, waiting
 from fast_lab import (
     BOX_A,
     BOX_B,
@@ -87,6 +87,43 @@ def firewall() -> None:
         "after 'flush ruleset', the agent restores its rules, and flows are fast again",
         soon(lambda: "fast_busy" in A.run("nft list ruleset")) and Udp().becomes_fast(),
     )
+
+
+def exceptions() -> None:
+    """Some flows need the normal path for each packet, although no rule drops them."""
+    B.share_uplink()
+    flow = Udp(hosts=(B,))
+    with B.rule("forward priority 0", "meta mark 7 drop"):
+        # The filter marks only datagrams of five bytes, so the other datagrams keep the lease alive.
+        marking = "u32 match u16 13 0xffff at 44 action skbedit mark 7 continue"
+        B.run(f"tc filter add dev eth0 ingress pref 9 protocol ip {marking}")
+        claim("a rule sees each packet that another filter has marked", not flow.passes_after(lambda: None))
+        B.run("tc filter del dev eth0 ingress pref 9")
+
+    helped, proxied = next(PORTS), next(PORTS)
+    B.nft(f"""table ip special {{
+        ct helper ftp {{ type "ftp" protocol tcp; }}
+        chain raw {{ type filter hook prerouting priority -300; tcp dport {proxied} tcp flags syn notrack; }}
+        chain helper {{ type filter hook prerouting priority 0; tcp dport {helped} ct helper set "ftp"; }}
+        chain proxy {{ type filter hook forward priority 0
+            tcp dport {proxied} ct state invalid,untracked synproxy mss 1400; }}; }}""")
+    B.sysctl("netfilter/nf_conntrack_tcp_loose", 0)
+    with_helper, with_proxy, plain = (Tcp(hosts=(B,), port=port) for port in (helped, proxied, next(PORTS)))
+    with with_helper.busy(lambda: with_helper.exchange(10)), with_proxy.busy(lambda: with_proxy.exchange(10)):
+        plain.fast()
+        Udp(hosts=(B,)).fast()
+    claim("a connection with a helper takes the normal path", with_helper.is_normal())
+    claim("so does one through SYNPROXY", with_proxy.is_normal())
+    B.sysctl("netfilter/nf_conntrack_tcp_loose", 1)
+    B.nft("delete table ip special")
+
+    busy = "inet onlink-nat fast_busy"
+    others = ", ".join(f"203.0.113.1 . 203.0.113.2 . tcp . 1 . {port}" for port in range(1, 16385))
+    plain.fast()
+    after_a_lease(lambda: B.nft(f"flush set {busy}\nadd element {busy} {{ {others} }}"))()
+    claim("so does one that the agent cannot watch, because the set is full", plain.is_normal())
+    B.nft(f"flush set {busy}")
+    claim("with room in the set, it is fast again", plain.becomes_fast())
 
 
 def rule_ends() -> None:

@@ -6,6 +6,7 @@ import fast_lives
 import fast_packets
 import fast_protections
 import fast_random
+import fast_records
 
 TRIALS = {
     "flows": fast_packets.flows,
@@ -15,6 +16,8 @@ TRIALS = {
     "translation": fast_packets.translation,
     "guard": fast_protections.guard,
     "firewall": fast_protections.firewall,
+    "exceptions": fast_protections.exceptions,
+    "races": fast_records.races,
     "flooding": fast_protections.flooding,
     "encryption": fast_protections.encryption,
     "rule-ends": fast_protections.rule_ends,
