@@ -155,6 +155,7 @@ def other_tcx() -> None:
 
 
 def agents() -> None:
+    B.share_uplink()
     stream, datagrams = Tcp(hosts=(B,)), Udp(hosts=(B,))
     for end in ("stop_agent", "kill_agent"):
         stream.fast()

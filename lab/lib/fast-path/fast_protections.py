@@ -127,7 +127,8 @@ def exceptions() -> None:
 
 
 def rule_ends() -> None:
-    """The agent is killed, so its programs still have leases when the next agent starts."""
+    """The agent is killed, so its filters still have leases when the next agent starts."""
+    B.share_uplink()
     flow = Udp()
 
     def remove_rule() -> None:
