@@ -237,6 +237,8 @@ INLINE void leave(struct __sk_buff *skb, const bool tunnelled) {
   const struct headers *before = &my->ticket.before, *after = &my->headers;
   const bool came_tunnelled = before->outer.destination != 0;
   if (!tagged || came_tunnelled == tunnelled || (!tunnelled && !reaches_sender(after))) return;
+  // A packet keeps its ticket in a container without the programs. No lease may skip such a router.
+  if (after->inner.ttl + 1 != before->inner.ttl) return;
   if (!has_counters(tunnelled ? &after->outer.destination : &before->outer.source, my)) return;
 
   struct lease *lease = &my->lease;
