@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This class keeps the programs on the links of a {@link Placement}. It prefers tcx, because a link drops packets for a
- * moment when it gets or loses the qdisc that filters need. If the uplink has other filters or programs, those must
- * see each arriving packet, so the uplink then gets filters. One thread at a time may use this class.
+ * moment when it gets or loses the qdisc that filters need. If the uplink has that qdisc already, its filters must see
+ * each arriving packet, so the programs become filters there. One thread at a time may use this class.
  */
 final class Attachments implements AutoCloseable {
     /**
@@ -28,6 +28,12 @@ final class Attachments implements AutoCloseable {
      * it first, which would fail beside the qdisc of the programs.
      */
     private static final Duration SET_UP = Duration.ofSeconds(5);
+
+    /**
+     * The kernel needs about 20 ms to attach a veth's programs by tcx. One update spends at most this time on that, so
+     * that many containers delay neither the agent's start nor its other checks.
+     */
+    private static final Duration ATTACHING = Duration.ofMillis(300);
 
     /** These errors mean that another program has just deleted the link, or given it a qdisc. */
     private static final Set<String> PASSING = Set.of("ENODEV", "EEXIST");
@@ -90,7 +96,7 @@ final class Attachments implements AutoCloseable {
                 .toList();
         withOtherTcx = findOtherTcx();
         withOtherTcx.forEach(
-                index -> uses.put(index, uses.getOrDefault(index, TcUse.NONE).withOtherFilters()));
+                index -> uses.put(index, uses.getOrDefault(index, TcUse.NONE).withTcx()));
         Placement allowed = Placement.of(links, uses, uplink, tunnel, bridge);
         Set<Integer> kept = allowed.veths().stream().map(Port::index).collect(Collectors.toCollection(HashSet::new));
         // Without a veth, the uplink's programs give no lease. They stay, so that the uplink loses no packet.
@@ -145,7 +151,7 @@ final class Attachments implements AutoCloseable {
 
     /** Returns whether the uplink has the programs now. */
     private boolean attachToUplink(Port uplink, TcUse use) throws KernelException {
-        if (use.clsact() || use.otherFilters()) {
+        if (use.clsact()) {
             TcxLinks earlier = withTcx.remove(uplink.index());
             if (earlier != null) {
                 earlier.close();
@@ -161,7 +167,8 @@ final class Attachments implements AutoCloseable {
     /** Returns whether the veth has the programs now. */
     private boolean attachToVeth(Port veth, TcUse use, long now) throws KernelException {
         long age = now - seenAt.computeIfAbsent(veth.index(), index -> now);
-        if (attachTcx(veth, "from_container", "to_container")) {
+        boolean hasTime = System.nanoTime() - now < ATTACHING.toNanos();
+        if (withTcx.containsKey(veth.index()) || (hasTime && attachTcx(veth, "from_container", "to_container"))) {
             return true;
         }
         return !kernelHasTcx
@@ -189,7 +196,13 @@ final class Attachments implements AutoCloseable {
             try {
                 filters.attach(link, use, leases.program(ingress), leases.program(egress));
             } catch (KernelException e) {
-                throwUnlessPassing(e);
+                boolean lostQdisc = use.clsact()
+                        && !filters.uses()
+                                .getOrDefault(link.index(), TcUse.NONE)
+                                .clsact();
+                if (!lostQdisc) {
+                    throwUnlessPassing(e);
+                }
                 return false;
             }
             withFilters.add(link.index());

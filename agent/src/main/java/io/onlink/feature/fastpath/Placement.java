@@ -42,6 +42,9 @@ record Placement(Optional<Port> uplink, String obstacle, List<Port> veths, List<
             return blocked(
                     uplink + " has the qdisc ingress, which excludes clsact; move its filters to a qdisc clsact");
         }
+        if (tc.apply(card).qdiscs().contains(TcUse.TCX)) {
+            return blocked("another program uses tcx on " + uplink + ", and might not see fast packets");
+        }
         Set<Integer> bridges = new HashSet<>();
         for (Port link : links) {
             if (link.name().equals(bridge)) {

@@ -8,6 +8,7 @@ import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.rtnetlink.LinkMessage;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.linux.rtnetlink.QdiscMessage;
 import io.onlink.linux.rtnetlink.TcUapi;
 import java.util.ArrayList;
@@ -75,15 +76,18 @@ public final class BpfFilters implements AutoCloseable {
      */
     public record TcUse(Set<String> qdiscs, boolean clsact, int ownFilters, boolean otherFilters) {
         public static final TcUse NONE = new TcUse(Set.of(), false, 0, false);
+        public static final String TCX = "tcx";
 
         /** Returns whether another program queues or filters the link's packets. */
         public boolean byOthers() {
             return otherFilters || !qdiscs.isEmpty();
         }
 
-        /** Returns the same for a link on which another program uses tcx. */
-        public TcUse withOtherFilters() {
-            return new TcUse(qdiscs, clsact, ownFilters, true);
+        /** Returns the same for a link on which another program uses tcx, which counts like a qdisc of that name. */
+        public TcUse withTcx() {
+            Set<String> kinds = new TreeSet<>(qdiscs);
+            kinds.add(TCX);
+            return new TcUse(kinds, clsact, ownFilters, otherFilters);
         }
 
         public boolean hasBothPrograms() {
@@ -195,12 +199,16 @@ public final class BpfFilters implements AutoCloseable {
         execute("add a filter with the preference " + hook.preference + " to " + link.name());
     }
 
-    /** Deletes Onlink's filters of a link, and then the qdisc clsact unless it has other filters. */
+    /**
+     * Deletes Onlink's filters of a link, and then the qdisc clsact unless it has other filters. Since Linux 6.6, Onlink
+     * uses tcx and adds no such qdisc, so the qdisc belongs to another program and stays.
+     */
     public void detach(int link) throws KernelException {
         for (Hook hook : Hook.values()) {
             delete(link, hook);
         }
-        if (filters(link).isEmpty()) {
+        if (!ProcFiles.isSince(System.getProperty("os.version", ""), 6, 6)
+                && filters(link).isEmpty()) {
             QdiscMessage.writeDelete(connection.request(), link);
             execute("delete the qdisc of the fast path", Errno.ENOENT, Errno.ENODEV, Errno.EINVAL);
         }
