@@ -147,6 +147,11 @@ class Place:
         if not soon(lambda: "onlink" in self.run("tc filter show dev eth0 ingress"), 0.3):
             raise OSError("the programs do not become filters")
 
+    def free_uplink(self) -> None:
+        """Undoes share_uplink. Without tcx, the qdisc is Onlink's."""
+        if HAS_TCX and "clsact" in self.run("tc qdisc show dev eth0"):
+            self.run("tc qdisc del dev eth0 clsact")
+
     def metrics(self) -> dict[str, float]:
         lines = (line.rsplit(" ", 1) for line in self.page("metrics").splitlines() if line.startswith("onlink_"))
         return {name: float(value) for name, value in lines}

@@ -142,11 +142,12 @@ def other_programs() -> None:
 
 def other_tcx() -> None:
     """The other program drops datagrams of five bytes, which a lease would let pass."""
-    A.run("tc qdisc del dev eth0 clsact")
+    A.free_uplink()
     flow = Udp(BOX_B, BOX_A)
     flow.fast()
     with dropping_by_tcx(A, "eth0", length=67):
-        noticed = soon(lambda: "onlink" in A.run("tc filter show dev eth0 ingress"), 0.3)
+        flow.hosts = (B,)
+        noticed = A.says("fast path is not in use: another program uses tcx on eth0")
         claim("another tcx program on the uplink sees each packet", noticed and not flow.passes_after(lambda: None))
     with dropping_by_tcx(B, "box", length=47):
         flow.hosts = (A,)
@@ -155,9 +156,10 @@ def other_tcx() -> None:
 
 
 def agents() -> None:
-    B.share_uplink()
     stream, datagrams = Tcp(hosts=(B,)), Udp(hosts=(B,))
-    for end in ("stop_agent", "kill_agent"):
+    for end, with_filters in (("stop_agent", False), ("kill_agent", False), ("kill_agent", True)):
+        if with_filters:
+            B.share_uplink()
         stream.fast()
         datagrams.fast()
         with stream.busy(), datagrams.busy():
@@ -204,6 +206,7 @@ def removal() -> None:
     warned = "can lose a few packets" in A.page("v1/status")
     claim("status warns of lost packets only on a kernel without tcx", warned != HAS_TCX)
     A.share_uplink()
+    B.share_uplink()
     flow = Tcp()
     flow.fast()
     with flow.busy():
@@ -213,7 +216,8 @@ def removal() -> None:
         soon(lambda: "fast_" not in A.run("nft list ruleset")),
     )
     scenario("stop_agent a && on a onlink cleanup --run-dir $LAB_RUN/a/run --state-dir $LAB_RUN/a/state >/dev/null")
-    claim("cleanup removes the programs", "clsact" not in A.run("tc qdisc"))
+    claim("cleanup removes the programs", "onlink" not in A.run("tc filter show dev eth0 ingress"))
+    claim("the qdisc stays only if it is another program's", ("clsact" in A.run("tc qdisc")) == HAS_TCX)
     scenario("start a && connect a")
     datagrams = Udp(BOX_B, BOX_A)
     late = sends_after_leave(datagrams, B, B, A)

@@ -126,20 +126,33 @@ def exceptions() -> None:
     claim("with room in the set, it is fast again", plain.becomes_fast())
 
 
-def rule_ends() -> None:
-    """The agent is killed, so its filters still have leases when the next agent starts."""
-    B.share_uplink()
-    flow = Udp()
+def passes_after_new_rules(flow: Udp, change: str) -> bool:
+    """Returns whether a datagram arrives just after a line of shell has made B's agent change its access rules."""
 
-    def remove_rule() -> None:
+    def wait_for_rules() -> None:
         with B.open(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as events:
             events.bind((0, 1 << (NFNLGRP_NFTABLES - 1)))
-            begin("kill_agent b && RULES='*:icmp' start b")
+            begin(change)
             while b"onlink-access" not in events.recv(65536):
                 pass
 
-    claim("no packet passes after the agent has removed an access rule", not flow.passes_after(remove_rule))
+    passes = flow.passes_after(wait_for_rules)
     finish()
+    return passes
+
+
+def rule_ends() -> None:
+    """B admits the host with the name c. Then that host gets another name, and keeps its address and its subnet."""
+    scenario("RULES='c:udp/1024-65535' restart b")
+    passes = passes_after_new_rules(Udp(BOX_C, BOX_B, (B,)), "NAME_PREFIX=new- restart c")
+    claim("no packet passes after the agent has taken a host out of an access rule", not passes)
+    scenario("restart c b")
+
+
+def crash() -> None:
+    """Without tcx, the programs of a killed agent still have leases when the next agent starts."""
+    passes = passes_after_new_rules(Udp(), "kill_agent b && RULES='*:icmp' start b")
+    claim("no packet passes after the next agent has removed an access rule", not passes)
     scenario("restart b")
 
 
@@ -224,3 +237,21 @@ def flooding() -> None:
     B.run("tc qdisc del dev box root")
     B.has_programs_for(1)
     flow.fast()
+
+
+def gateway() -> None:
+    """A's container sends through another container, which has a qdisc and so lacks the programs."""
+    router = add_container(A, "router", "10.42.1.9")
+    A.run("tc qdisc add dev router root tbf rate 1gbit burst 1m limit 1m")
+    router.sysctl("ipv4/ip_forward", 1)
+    BOX_A.ip(f"route add {BOX_B.address} via {router.address}")
+    A.says("not for router")
+    with router.rule("postrouting priority 0", "ip protocol icmp drop; ip protocol udp counter"):
+        flow = Udp(hosts=(B,))
+        flow.fast()
+        before = router.counter("table ip user")
+        flow.exchange(1000)
+        seen = router.counter("table ip user") - before
+    claim("a container that is a gateway sees each packet", seen == 1000, seen)
+    BOX_A.ip(f"route del {BOX_B.address}")
+    A.ip("link del router")

@@ -7,6 +7,7 @@ import fast_packets
 import fast_protections
 import fast_random
 import fast_records
+from fast_lab import A, B
 
 TRIALS = {
     "flows": fast_packets.flows,
@@ -19,8 +20,10 @@ TRIALS = {
     "exceptions": fast_protections.exceptions,
     "races": fast_records.races,
     "flooding": fast_protections.flooding,
+    "gateway": fast_protections.gateway,
     "encryption": fast_protections.encryption,
     "rule-ends": fast_protections.rule_ends,
+    "crash": fast_protections.crash,
     "peer-ends": fast_protections.peer_ends,
     "tracking": fast_lives.tracking,
     "changes": fast_lives.changes,
@@ -36,3 +39,5 @@ if sys.argv[1] == "--list":
     print(*TRIALS)
 else:
     TRIALS[sys.argv[1]]()
+    A.free_uplink()
+    B.free_uplink()
