@@ -122,13 +122,13 @@ def offloads() -> None:
         datagrams.fast()
         datagrams.client.setsockopt(socket.IPPROTO_UDP, UDP_SEGMENT, 100)
         before = A.through_tunnel()[1]
-        for first in range(0, 2000, 20):
+        # These packets lack the flag DF. So they need a new lease, for which only one in 16 gets a ticket.
+        for first in range(0, 8000, 20):
             datagrams.client.send(b"".join(struct.pack("I96x", first + i) for i in range(20)))
             numbers += sorted(struct.unpack("I96x", datagrams.server.recv(200))[0] for _ in range(20))
-        claim(
-            "UDP with segmentation offload is fast and complete",
-            numbers == list(range(2000)) and A.through_tunnel()[1] < before + 50,
-        )
+        normal = A.through_tunnel()[1] - before
+        claim("UDP with segmentation offload is complete", numbers == list(range(8000)))
+        claim("most of its 400 packets are fast", normal < 200, normal)
         forwarding_container()
 
 
