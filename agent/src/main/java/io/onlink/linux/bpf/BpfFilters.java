@@ -200,8 +200,8 @@ public final class BpfFilters implements AutoCloseable {
     }
 
     /**
-     * Deletes Onlink's filters of a link, and then the qdisc clsact unless it has other filters. Since Linux 6.6, Onlink
-     * uses tcx and adds no such qdisc, so the qdisc belongs to another program and stays.
+     * Deletes Onlink's filters of a link, and then the qdisc clsact unless it has other filters. Since Linux 6.6,
+     * Onlink uses tcx and adds no such qdisc, so the qdisc belongs to another program and stays.
      */
     public void detach(int link) throws KernelException {
         for (Hook hook : Hook.values()) {
