@@ -67,7 +67,7 @@ final class CommandTable {
             settings(Setting.STATE_DIR, Setting.TUNNEL, Setting.RUN_DIR, Setting.CONFIG);
 
     // This list has the options that the help of 'onlink init' shows. Like 'onlink join', that command accepts all
-    // settings, but its help lists only the settings that differ between hosts.
+    // settings, but its help lists only those that people choose on the first day.
     private static final List<Option> INIT = with(
             settings(
                     Setting.NODE_NAME,
@@ -77,6 +77,10 @@ final class CommandTable {
                     Setting.NAMES,
                     Setting.DNS,
                     Setting.DHCP,
+                    Setting.ACCESS,
+                    Setting.ALLOW,
+                    Setting.SHARED_RULES,
+                    Setting.SERVICE_HOSTS,
                     Setting.FAST_PATH,
                     Setting.CONFIG),
             Options.GRANTS,
@@ -190,7 +194,8 @@ final class CommandTable {
                         Checks the host, writes its settings and the mesh key, and starts its agent. Can be repeated.
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink init
-                        $ onlink init --overlay-cidr 10.42.0.0/16 --encrypt require --open-firewall"""),
+                        $ onlink init --overlay-cidr 10.42.0.0/16 --encrypt require --open-firewall
+                        $ onlink init --grants --dns --metrics --access enforce --shared-rules --allow 'web-*:tcp/5432'"""),
                 new Command("invite", SET_UP, INVITE, InviteCommand::run, """
                         Print an invitation for another host. It is as secret as the mesh key.
                         With grants, run it on the authority's host with a name and an address. It then chooses free subnets.
