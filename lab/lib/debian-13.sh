@@ -4,6 +4,8 @@
 
 DEBIAN_13_PACKAGES=aardvark-dns,busybox-static,catatonit,dbus,dnsmasq-base,docker-cli,docker-compose,docker.io,iproute2,iptables,netavark
 DEBIAN_13_PACKAGES+=,ifupdown,network-manager,nftables,podman,procps,runc,systemd,systemd-resolved
+# A scenario can set DEBIAN_13_MORE before it sources this file.
+DEBIAN_13_PACKAGES+=${DEBIAN_13_MORE:+,$DEBIAN_13_MORE}
 DEBIAN_13=$CACHE/debian/root-13-$(sha256sum <<<"$DEBIAN_13_PACKAGES" | cut -c-12)
 
 need_debian_13() {
