@@ -195,7 +195,7 @@ final class CommandTable {
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink init
                         $ onlink init --overlay-cidr 10.42.0.0/16 --encrypt require --open-firewall
-                        $ onlink init --grants --dns --metrics --access enforce --shared-rules --allow 'web-*:tcp/5432'"""),
+                        $ onlink init --grants --dns --metrics --access enforce --shared-rules --allow '*:tcp/80'"""),
                 new Command("invite", SET_UP, INVITE, InviteCommand::run, """
                         Print an invitation for another host. It is as secret as the mesh key.
                         With grants, run it on the authority's host with a name and an address. It then chooses free subnets.
