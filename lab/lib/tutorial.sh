@@ -3,6 +3,7 @@
 # makes the images from Debian's programs. Debian has no Grafana, so that container only waits.
 # To be sourced after scenario.sh.
 
+# shellcheck disable=SC2034 # for the next two files
 DEBIAN_13_MORE=cloud-init,curl,openssh-server PROMETHEUS_SUITE=sid
 # shellcheck source=lab/lib/debian-13.sh
 source "$LAB/lib/debian-13.sh"
@@ -64,7 +65,8 @@ make_servers() {
   use_debian_13
   make_images
   mv "$root/usr/bin/systemd-run.real" "$root/usr/bin/systemd-run"
-  rm -rf "$root"/etc/{docker/daemon.json,apt/sources.list{,.d/*},cloud/cloud.cfg.d,ssh/ssh_host_*} "$root/usr/bin/podman"
+  rm -rf "$root"/etc/{docker/daemon.json,apt/sources.list{,.d/*},cloud/cloud.cfg.d,ssh/ssh_host_*}
+  rm "$root/usr/bin/podman"
   say "nameserver ${ROUTER_IP[lan]}" >"$root/etc/resolv.conf"
   # Docker cannot stack an overlay on the overlay that is a host's root.
   say DOCKER_DRIVER=vfs >>"$root/etc/default/docker"
