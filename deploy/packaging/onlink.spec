@@ -39,6 +39,7 @@ cp -a "%{_topdir}/files/." "%{buildroot}"
 %config(noreplace) /etc/iproute2/rt_protos.d/onlink.conf
 /usr/bin/onlink
 /usr/lib/onlink
+/usr/lib/systemd/system/cloud-init.target.wants/onlink-join.service
 /usr/lib/systemd/system/multi-user.target.wants/onlink-access.service
 /usr/lib/systemd/system/libpod-.scope.d
 /usr/lib/systemd/system/onlink*

@@ -21,7 +21,8 @@ install_files() {
     sed 's,/opt/onlink/bin/onlink ,/usr/bin/onlink ,; s,/opt/onlink/,/usr/lib/onlink/,' "$file" >"$1/usr/lib/systemd/system/${file##*/}"
   done
   cp -r deploy/systemd/libpod-.scope.d "$1/usr/lib/systemd/system/"
-  mkdir "$1/usr/lib/systemd/system/multi-user.target.wants"
+  mkdir "$1"/usr/lib/systemd/system/{multi-user,cloud-init}.target.wants
+  ln -s ../onlink-join.service "$1/usr/lib/systemd/system/cloud-init.target.wants/"
   ln -s ../onlink-access.service "$1/usr/lib/systemd/system/multi-user.target.wants/"
   install -Dm 644 deploy/iproute2-onlink.conf "$1/etc/iproute2/rt_protos.d/onlink.conf"
   cat "${completion[@]}" deploy/completion/bash.sh >"$1/usr/share/bash-completion/completions/onlink"

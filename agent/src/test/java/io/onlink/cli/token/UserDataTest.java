@@ -74,6 +74,35 @@ class UserDataTest {
         assertThat(result.status()).isZero();
     }
 
+    /** Runs the step of onlink-join.service, with stand-ins as {@link #run} has them. */
+    private Programs.Result runEarly(String ssh, String systemctl) {
+        return Programs.shell("ssh() { " + ssh + "; }; onlink() { echo joined; }; sync() { :; };"
+                + " systemctl() { " + systemctl + "; }; set -- join-early " + root.resolve("onlink-join/join")
+                + "; . src/main/launcher/onlink-units");
+    }
+
+    @Test
+    void earlyJoinLeavesTheCommandsOfTheUserToCloudInit() throws Exception {
+        writeFiles(UserData.parse(DATA.text().replace("follow here.\n", "follow here.\n      echo application\n")));
+
+        Programs.Result early = runEarly("echo grant", "false");
+
+        assertThat(early.status()).isZero();
+        assertThat(early.output()).endsWith("joined");
+        assertThat(root.resolve("cloud/scripts/per-boot")).isEmptyDirectory();
+        assertThat(run("onlink-join/join", "return 255", "cat"))
+                .isEqualTo(new Programs.Result(0, "grant\napplication"));
+        assertThat(root.resolve("onlink-join")).doesNotExist();
+    }
+
+    @Test
+    void failedEarlyJoinDoesNotDelayCloudInit() throws Exception {
+        writeFiles(DATA);
+
+        assertThat(runEarly("return 255", "true"))
+                .isEqualTo(new Programs.Result(0, "onlink-join: asking a at 192.0.2.1 for an invitation"));
+    }
+
     @Test
     void furtherInviterKeepsTheAdditionsOfTheUser() throws Exception {
         String own = "  - docker compose up -d # caf\u00e9\n";
