@@ -387,6 +387,7 @@ class ArchitectureTest {
                         "KeyReloader",
                         "PassMetrics",
                         "Rotations",
+                        "TokenGate",
                         "TokenReport",
                         "TokenSetup",
                         "Tokens");

@@ -81,6 +81,9 @@ final class ModelMesh implements AutoCloseable {
     /** The agent answers with this page when a command asks for the reports of the other members. */
     volatile String otherHosts = "";
 
+    /** The agent runs this before each answer, so that a test can act while a command runs. */
+    volatile Runnable beforeAnswer = () -> {};
+
     final Exclusions exclusions;
     final Path authority;
 
@@ -119,7 +122,8 @@ final class ModelMesh implements AutoCloseable {
         return run("invite " + group, Map.of("SSH_CONNECTION", client + " 40000 192.0.2.1 22"));
     }
 
-    private Result run(String line, Map<String, String> more) {
+    /** Runs a command with these further environment variables. */
+    Result run(String line, Map<String, String> more) {
         store();
         Map<String, String> environment = new HashMap<>(more);
         environment.put("ONLINK_CONFIG", directory.resolve("onlink.yaml").toString());
@@ -162,6 +166,7 @@ final class ModelMesh implements AutoCloseable {
     }
 
     private String answer(String page) throws IOException {
+        beforeAnswer.run();
         if (page.startsWith("/v1/keys/")) {
             transcript = job(page.substring("/v1/keys/".length()));
             return new UUID(0, 0).toString();

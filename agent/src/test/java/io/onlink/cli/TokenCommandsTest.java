@@ -80,11 +80,84 @@ class TokenCommandsTest {
 
         assertThat(mesh.run("token revoke " + word).out()).startsWith("Revoked the join token " + WEB + " for web-*.");
 
-        assertThat(Files.readString(real, ISO_8859_1)).isEqualTo(before + after);
+        String comment = "# onlink-token-1 revoked " + WEB + " web-*";
+        int padding = token("'web-*'", "AAAA", 2999).length() - comment.length() - 1;
+        assertThat(Files.readString(real, ISO_8859_1)).isEqualTo(before + comment + " ".repeat(padding) + "\n" + after);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(real)))
                 .isEqualTo("rw-r-----");
         assertThat(keys).isSymbolicLink();
-        assertThat(mesh.run("token revoke " + word).status()).isOne();
+        assertThat(mesh.run("token revoke " + word).status()).isZero();
+        assertThat(mesh.run("token revoke " + word.substring(1)).status()).isOne();
+    }
+
+    /** Returns a line whose command passes its ID, as {@code token create} writes it. */
+    private String tokenWithId(String key, String id, int year) {
+        return token("'web-*'", key, year).replace("onlink invite", "env JOIN_TOKEN_ID=" + id + " onlink invite");
+    }
+
+    /** Runs the forced command for the group web-* on a connection that sshd has already accepted. */
+    private Result overOpenConnection(String id) {
+        return mesh.run("invite web-*", Map.of("JOIN_TOKEN_ID", id, "SSH_CONNECTION", "192.0.2.9 4000 192.0.2.1 22"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            63c1dd95, token revoke 63c1dd95
+            63c1dd95, remove web-* --yes
+            63c1dd95, expiry
+            63c1dd95, deletion by hand
+            '',       token revoke 63c1dd95
+            '',       remove web-* --yes
+            '',       expiry
+            """)
+    void endedTokenGetsNoInvitationOverAnOpenConnection(String id, String end) throws IOException {
+        String line = id.isEmpty() ? token("'web-*'", "AAAA", 2999) : tokenWithId("AAAA", id, 2999);
+        String successor = tokenWithId("BBBB", JOB, 2999);
+        Files.writeString(keys, line + successor);
+        assertThat(overOpenConnection(id).status()).isZero();
+
+        switch (end) {
+            case "expiry" -> Files.writeString(keys, line.replace("=\"2999", "=\"2020") + successor);
+            case "deletion by hand" -> Files.writeString(keys, successor);
+            default -> assertThat(mesh.run(end).out()).contains("Revoked").doesNotContain("still open");
+        }
+        String list = Files.readString(mesh.authority.resolve("grants"));
+        Result refused = overOpenConnection(id);
+
+        assertThat(refused.status()).isEqualTo(77);
+        assertThat(refused.out()).isEmpty();
+        assertThat(refused.err()).contains("revoked or expired");
+        assertThat(mesh.authority.resolve("grants")).hasContent(list);
+        assertThat(overOpenConnection(JOB).status()).isEqualTo(end.startsWith("remove") ? 77 : 0);
+    }
+
+    @Test
+    void tokenThatIsRevokedWhileItsCommandRunsGetsNoInvitation() throws IOException {
+        Files.writeString(keys, tokenWithId("AAAA", WEB, 2999));
+        mesh.beforeAnswer =
+                () -> assertThat(!Files.exists(keys) || keys.toFile().delete()).isTrue();
+
+        assertThat(overOpenConnection(WEB))
+                .extracting(Result::status, Result::out)
+                .containsExactly(77, "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"''", "web-*"})
+    void revocationSaysHowToEndConnectionsThatItCannotRefuse(String group) throws IOException {
+        Files.writeString(keys, token(group, "AAAA", 2999) + token(group, "BBBB", 2999));
+
+        assertThat(mesh.run("token revoke " + WEB).out())
+                .contains("still open with the join token " + WEB, "run: pkill -f '^sshd(-session)?: root\\b'");
+    }
+
+    @Test
+    void handMadeTokenIsUncheckedWhichIsNoProblem() throws IOException {
+        Files.writeString(keys, token("'web-*'", "AAAA", 2999));
+
+        assertThat(mesh.run("token list").out()).endsWith("2999-06-01  unchecked\n");
+        assertThat(mesh.run("token list --json").out())
+                .containsPattern("\"problem\": ?\"\", ?\"state\": ?\"unchecked\"");
     }
 
     @Test
@@ -125,6 +198,7 @@ class TokenCommandsTest {
         assertThat(mesh.run("remove b --yes").out())
                 .contains("to revoke it: onlink token revoke " + WEB)
                 .contains("run on c: onlink token revoke 0badcafe", "run on c: onlink token list")
+                .contains("end the connections there", "pkill")
                 .doesNotContain(JOB, "reboot");
     }
 
@@ -160,7 +234,9 @@ class TokenCommandsTest {
         mesh.token("job-*", Ipv4.parse("192.0.2.9"));
 
         assertThat(mesh.run("remove job-* --yes").out()).contains("Revoked the join token " + JOB);
-        assertThat(keys).hasContent(token("'web-*'", "AAAA", 2999));
+        assertThat(Files.readAllLines(keys))
+                .map(String::strip)
+                .containsExactly(token("'web-*'", "AAAA", 2999).strip(), "# onlink-token-1 revoked " + JOB + " job-*");
     }
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ import io.onlink.cli.grant.NameCheck;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
+import io.onlink.cli.token.TokenGate;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
@@ -93,6 +94,8 @@ public final class InviteCommand {
 
     private static int invite(Invocation call) throws ConfigException, ExitException {
         Map<Setting, String> host = host(call);
+        String invited = host.getOrDefault(Setting.NODE_NAME, "");
+        TokenGate.check(call, invited);
         Optional<AuthorityDirectory> authority = AuthorityDirectory.find(call, Options.SIGNER);
         AgentClient agent = AgentLookup.exact(call);
         Answers.Offer offer = agent.offer();
@@ -141,6 +144,8 @@ public final class InviteCommand {
             }
         });
         warnOfFirewall(agent, call);
+        // A grant can take more than a minute. The token may have ended meanwhile, and the mesh key may be a new one.
+        TokenGate.check(call, invited);
         call.out().println("# This is as secret as the mesh key: whoever has it can join the mesh.");
         if (extras.nodeKey().isPresent()) {
             call.out()

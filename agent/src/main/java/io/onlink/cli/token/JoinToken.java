@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -21,12 +20,20 @@ import java.util.regex.Pattern;
  * a line is in sshd(8).
  *
  * @param arguments the part of the forced command that follows {@code onlink invite}
+ * @param passesId whether the forced command tells {@code onlink invite} the ID of this token
  * @param pin empty for a token that was made by hand
  */
-record JoinToken(TokenSummary summary, String arguments, Optional<Pin> pin) {
+record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optional<Pin> pin) {
     /** The comment of a line that Onlink has written begins with this word. The number is that of the format. */
     static final String MARK = "onlink-token-1";
 
+    /**
+     * The forced command passes the token's ID in this environment variable. An older release would refuse a flag or a
+     * variable that begins with {@code ONLINK_}, so the token would not survive a downgrade.
+     */
+    static final String VARIABLE = "JOIN_TOKEN_ID";
+
+    private static final String REVOKED = "# " + MARK + " revoked ";
     private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"";
     private static final Pattern LINE = Pattern.compile(
             "(?s)(?!#)(?<options>(?:[^\\s\"]++|" + QUOTED + ")++)\\s+(?<type>\\S+)\\s+(?<key>\\S+)\\s*(?<comment>.*)");
@@ -46,10 +53,24 @@ record JoinToken(TokenSummary summary, String arguments, Optional<Pin> pin) {
     static String line(SshKey key, TokenSummary token, String command, Pin pin) {
         // OpenSSH before 9.1 knows only the local time.
         String expiry = token.expiry()
-                .map(time -> ",expiry-time=\"" + TIME.format(time.atZone(ZoneId.systemDefault())) + "\"")
+                .map(time -> ",expiry-time=\"" + TIME.format(time.atZone(HostZone.ZONE)) + "\"")
                 .orElse("");
-        return "restrict" + expiry + ",command=\"" + command + "\" " + key + " " + MARK + " " + token.group() + " "
-                + pin.address + " " + pin.port + " " + pin.hostKey;
+        return "restrict" + expiry + ",command=\"env " + VARIABLE + "=" + key.id() + " " + command + "\" " + key + " "
+                + MARK + " " + token.group() + " " + pin.address + " " + pin.port + " " + pin.hostKey;
+    }
+
+    /** Returns the comment that takes the place of this token's line when the token is revoked. */
+    String revocation() {
+        return REVOKED + summary.id() + " " + summary.group();
+    }
+
+    /** Returns whether the line is the {@link #revocation} of a token that has this ID or group. */
+    static boolean isRevocationOf(String line, String word) {
+        if (!line.startsWith(REVOKED)) {
+            return false;
+        }
+        String[] names = line.substring(REVOKED.length()).strip().split(" ", 2);
+        return names[0].equalsIgnoreCase(word) || names[names.length - 1].equals(word);
     }
 
     /** Returns the token on this line, or nothing if the line has another key or a comment. */
@@ -74,7 +95,8 @@ record JoinToken(TokenSummary summary, String arguments, Optional<Pin> pin) {
         Optional<Instant> expiry =
                 find("(?i)(?:^|,)expiry-time=" + QUOTED, line.group("options")).map(JoinToken::time);
         String id = new SshKey(line.group("type"), line.group("key")).id();
-        return Optional.of(new JoinToken(new TokenSummary(id, group, expiry), arguments.get(), pin));
+        boolean passesId = command.startsWith("env " + VARIABLE + "=" + id + " ");
+        return Optional.of(new JoinToken(new TokenSummary(id, group, expiry), arguments.get(), passesId, pin));
     }
 
     /** Reads YYYYMMDD[HHMM[SS]][Z]. sshd refuses a key with any other time, so such a token counts as expired. */
@@ -85,7 +107,7 @@ record JoinToken(TokenSummary summary, String arguments, Optional<Pin> pin) {
         }
         try {
             return LocalDateTime.parse((digits + "000000").substring(0, 14), TIME)
-                    .atZone(digits.equals(text) ? ZoneId.systemDefault() : ZoneOffset.UTC)
+                    .atZone(digits.equals(text) ? HostZone.ZONE : ZoneOffset.UTC)
                     .toInstant();
         } catch (DateTimeException e) {
             return Instant.EPOCH;
@@ -93,7 +115,8 @@ record JoinToken(TokenSummary summary, String arguments, Optional<Pin> pin) {
     }
 
     private static Optional<String> groupIn(String arguments) {
-        return find("([\\w.-]+)\\\\?\\*", arguments).map(start -> start + "*");
+        // The look-behind lets a match begin only at the start of a word, so that a long word takes linear time.
+        return find("(?<![\\w.-])([\\w.-]++)\\\\?\\*", arguments).map(start -> start + "*");
     }
 
     /** Returns whether the forced command asks for a grant in a group. */
@@ -103,7 +126,9 @@ record JoinToken(TokenSummary summary, String arguments, Optional<Pin> pin) {
 
     /** Returns whether the forced command names neither a group nor a host. */
     boolean isForAnyHost() {
-        return arguments.replaceAll("--(?!node-name)[\\w-]+[= ]\\S+", "").isBlank();
+        return arguments
+                .replaceAll("(?<!\\S)--(?!node-name)[\\w-]++[= ]\\S+", "")
+                .isBlank();
     }
 
     /** Returns the pool that the forced command names, if any. Throws {@link IllegalArgumentException} if invalid. */

@@ -6,28 +6,25 @@ import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * This record describes the sshd of this host.
+ * The port and the host keys of this host's sshd.
  *
  * @param settings the lines that {@code sshd -T} prints; none if that command fails, and then OpenSSH's defaults count
  */
 record SshServer(List<String> settings) {
-    private static final int CONNECT_MILLIS = 3000;
-
-    /** Reads the settings that apply to root at this address. New hosts usually are in the same network. */
-    static SshServer read(String client) {
-        Programs.Result result = Programs.run("sshd", "-T", "-C", "user=root,host=" + client + ",addr=" + client);
+    /** Asks sshd for its settings. Old versions print nothing without {@code -C} if the file has a Match block. */
+    static SshServer read() {
+        Programs.Result result = Programs.run("sshd", "-T", "-C", "user=root,host=localhost,addr=127.0.0.1");
         return new SshServer(result.succeeded() ? result.output().lines().toList() : List.of());
     }
 
@@ -39,8 +36,15 @@ record SshServer(List<String> settings) {
                 .toList();
     }
 
-    int port() {
-        return values("port").isEmpty() ? 22 : Integer.parseInt(values("port").get(0));
+    /** Returns the TCP port that the settings give for this IPv4 address, or else 22. Only a login proves it. */
+    int port(String address) {
+        for (String socket : values("listenaddress")) {
+            String[] words = socket.split("[: ]", -1);
+            if (words[0].equals(address) || words[0].equals("0.0.0.0")) {
+                return Integer.parseInt(words[1]);
+            }
+        }
+        return 22;
     }
 
     /** Returns the public host keys, beginning with the shortest, because clouds limit the size of user data. */
@@ -62,25 +66,24 @@ record SshServer(List<String> settings) {
         return keys;
     }
 
-    /** Returns the setting that keeps out all tokens, and its correction, in words for people. */
-    Optional<String> obstacle() {
-        if (values("permitrootlogin").contains("no")) {
-            return Optional.of("sshd has 'PermitRootLogin no'; change that to forced-commands-only, and reload sshd");
+    /** Returns the time zone in which sshd reads a local time. That zone is the host's, whatever TZ this user has. */
+    static ZoneId zone() {
+        Path local = Path.of("/etc/localtime");
+        if (!Files.exists(local)) {
+            return ZoneOffset.UTC;
         }
-        // A word with a wildcard may cover root.
-        List<String> allowed = values("allowusers");
-        if (values("denyusers").contains("root")
-                || (!allowed.isEmpty() && allowed.stream().noneMatch(user -> user.matches("root(@.*)?|.*[*?].*")))) {
-            return Optional.of("sshd keeps root out by AllowUsers or DenyUsers; admit root there, and reload sshd");
+        // The file can be a copy, so its name does not tell the zone.
+        for (String name : ZoneId.getAvailableZoneIds()) {
+            Path known = Path.of("/usr/share/zoneinfo", name);
+            try {
+                if (known.toFile().length() == Files.size(local) && Files.mismatch(known, local) == -1) {
+                    return ZoneId.of(name);
+                }
+            } catch (IOException unreadable) {
+                break;
+            }
         }
-        if (values("pubkeyauthentication").contains("no")) {
-            return Optional.of("sshd has 'PubkeyAuthentication no'; change that to yes, and reload sshd");
-        }
-        if (values("authorizedkeysfile").stream().anyMatch(files -> !files.contains(".ssh/authorized_keys"))) {
-            return Optional.of("sshd does not read .ssh/authorized_keys; add that file to AuthorizedKeysFile, and"
-                    + " reload sshd");
-        }
-        return Optional.empty();
+        return ZoneId.systemDefault();
     }
 
     /** Returns whether the text is an IPv4 address that a link of this host has. */
@@ -89,16 +92,6 @@ record SshServer(List<String> settings) {
             return NetworkInterface.getByInetAddress(
                             InetAddress.getByAddress(Ipv4.parse(text).bytes()))
                     != null;
-        } catch (IOException | IllegalArgumentException e) {
-            return false;
-        }
-    }
-
-    /** Returns whether a program accepts connections at this TCP port of one of this host's addresses. */
-    static boolean listens(String address, int port) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
-            return true;
         } catch (IOException | IllegalArgumentException e) {
             return false;
         }

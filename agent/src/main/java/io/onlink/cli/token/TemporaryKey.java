@@ -7,8 +7,6 @@ import io.onlink.cli.system.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /** This record is a new SSH key pair in a private directory of {@code /run}, so that it never reaches the disk. */
 record TemporaryKey(Path directory) implements AutoCloseable {
@@ -36,26 +34,6 @@ record TemporaryKey(Path directory) implements AutoCloseable {
 
     String privateKey() throws ExitException {
         return HostFiles.read(directory.resolve("key"));
-    }
-
-    /** Logs in as root with this key, as a new host would, and returns the result of the forced command. */
-    Programs.Result logIn(String address, int port, SshKey hostKey) throws ExitException {
-        HostFiles.writeSecret(directory.resolve("known_hosts"), "inviter " + hostKey + "\n");
-        List<String> command = new ArrayList<>(List.of("ssh", "-nT", "-F", "/dev/null", "-i", directory + "/key"));
-        for (String option : List.of(
-                "Port=" + port,
-                "IdentitiesOnly=yes",
-                "BatchMode=yes",
-                "LogLevel=ERROR",
-                "ConnectTimeout=30",
-                "StrictHostKeyChecking=yes",
-                "HostKeyAlias=inviter",
-                "UpdateHostKeys=no",
-                "UserKnownHostsFile=" + directory + "/known_hosts")) {
-            command.add("-o" + option);
-        }
-        command.add("root@" + address);
-        return Programs.run(command.toArray(String[]::new));
     }
 
     @Override

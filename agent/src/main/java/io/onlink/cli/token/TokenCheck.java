@@ -7,20 +7,36 @@ import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.grant.AuthorityDirectory;
 import io.onlink.cli.grant.GrantSession;
 import io.onlink.cli.grant.Granting;
+import io.onlink.cli.grant.ThisHost;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.report.TokenSummary;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
-/** This check finds out why a join token does not work, as far as this host can see. It changes nothing. */
+/** Finds out whether the join tokens of this host work. Tokens with the same {@link JoinToken.Pin} share one trial. */
 final class TokenCheck {
-    private TokenCheck() {}
+    private final Config config;
+    private final AuthorizedKeys keys;
+    private final Instant now;
+    private final Map<TrialLogin, Optional<String>> trials = new HashMap<>();
 
-    /** Returns a note whose text begins with the token's title, or nothing if the check finds no fault. */
-    static Optional<Problem> fault(JoinToken token, Config config, Instant now) throws ExitException {
+    TokenCheck(Config config, AuthorizedKeys keys, Instant now) {
+        this.config = config;
+        this.keys = keys;
+        this.now = now;
+    }
+
+    /**
+     * Returns a note whose text begins with the token's title, or nothing if the check finds no fault. A token with a
+     * pin has then passed a trial login. A token that was made by hand gets no trial, because its address is unknown,
+     * and because its line can have any options.
+     */
+    Optional<Problem> fault(JoinToken token) throws ExitException {
         TokenSummary summary = token.summary();
         if (summary.hasExpired(now)) {
             return summary.expiryNote(now);
@@ -35,16 +51,17 @@ final class TokenCheck {
         if (grants ? token.isForAnyHost() : token.asksForGroup()) {
             return outdated(summary, "it was made for a mesh " + (grants ? "without" : "with") + " grants");
         }
-        if (grants && token.asksForGroup() && isPoolFull(token, new AuthorityDirectory(authority), config)) {
+        if (grants && token.asksForGroup() && isPoolFull(token, new AuthorityDirectory(authority))) {
             return Optional.of(Code.TOKEN
                     .note(summary.title() + " admits no further host, because its pool is full")
                     .advise("for a larger pool, run: onlink token create '" + summary.group() + "' --subnet PREFIX"));
         }
-        String address = token.pin().map(JoinToken.Pin::address).orElse("-");
-        return faultOfSsh(token, SshServer.read(address.equals("-") ? "127.0.0.1" : address));
+        return token.pin().isEmpty()
+                ? Optional.empty()
+                : faultOfPin(summary, token.pin().get(), SshServer.read());
     }
 
-    private static boolean isPoolFull(JoinToken token, AuthorityDirectory authority, Config config) {
+    private boolean isPoolFull(JoinToken token, AuthorityDirectory authority) {
         PrintStream err = System.err;
         try (GrantSession session = GrantSession.open(authority, AgentClient.at(config.location()), err)) {
             Granting granting = session.granting();
@@ -54,36 +71,31 @@ final class TokenCheck {
         }
     }
 
-    static Optional<Problem> faultOfSsh(JoinToken token, SshServer server) throws ExitException {
-        if (token.pin().isPresent()) {
-            Optional<Problem> changed = faultOfPin(token.summary(), token.pin().get(), server);
-            if (changed.isPresent()) {
-                return changed;
-            }
-        }
-        String title = token.summary().title();
-        return server.obstacle()
-                .map(why -> Code.TOKEN.note(title + " works only where a Match block of sshd allows it: " + why));
-    }
-
-    private static Optional<Problem> faultOfPin(TokenSummary summary, JoinToken.Pin pin, SshServer server)
-            throws ExitException {
-        if (server.hostKeys().stream().noneMatch(key -> key.id().equals(pin.hostKey()))) {
+    Optional<Problem> faultOfPin(TokenSummary summary, JoinToken.Pin pin, SshServer server) throws ExitException {
+        Optional<SshKey> hostKey = server.hostKeys().stream()
+                .filter(key -> key.id().equals(pin.hostKey()))
+                .findFirst();
+        if (hostKey.isEmpty()) {
             return outdated(summary, "the SSH host key of this host has changed");
         }
-        if (pin.address().equals("-")) {
-            return Optional.empty();
-        }
-        if (!SshServer.isOwnAddress(pin.address())) {
+        boolean own = !pin.address().equals("-");
+        if (own && !SshServer.isOwnAddress(pin.address())) {
             return outdated(summary, "this host does not have the address " + pin.address() + " any more");
         }
-        if (!SshServer.listens(pin.address(), pin.port())) {
-            return Optional.of(Code.TOKEN
-                    .note(summary.title() + " does not work, because no sshd answers at " + pin.address() + ":"
-                            + pin.port())
-                    .advise("start sshd, or create a new token if sshd has another port now"));
+        String address = own ? pin.address() : ThisHost.read(config).nodeIp().toString();
+        TrialLogin trial = new TrialLogin(address, own ? pin.port() : server.port(address), hostKey.get());
+        return trials.computeIfAbsent(trial, this::failure)
+                .map(why -> Code.TOKEN
+                        .note(summary.title() + " is unchecked, because " + why)
+                        .advise(TrialLogin.ADVICE));
+    }
+
+    private Optional<String> failure(TrialLogin trial) {
+        try {
+            return trial.failure(keys);
+        } catch (ExitException e) {
+            return Optional.of("no trial login is possible: " + e.text());
         }
-        return Optional.empty();
     }
 
     private static Optional<Problem> outdated(TokenSummary token, String cause) {

@@ -18,7 +18,6 @@ import io.onlink.cli.grant.Holder;
 import io.onlink.cli.grant.ThisHost;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostSettings;
-import io.onlink.cli.system.Programs;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.address.GrantReport;
@@ -199,36 +198,23 @@ public final class TokenSetup {
         } catch (IllegalArgumentException e) {
             throw ExitException.config("--address: " + e.getMessage());
         }
-        SshServer server = SshServer.read(nodeIp);
+        SshServer server = SshServer.read();
         if (server.hostKeys().isEmpty()) {
             throw ExitException.unavailable("this host has no SSH host key; install and start the server of OpenSSH");
         }
-        int port = given.matches(".*:[0-9]+/?") ? target.port() : server.port();
+        SshKey hostKey = server.hostKeys().get(0);
+        boolean own = SshServer.isOwnAddress(target.host());
+        String local = own ? target.host() : nodeIp;
+        int port = given.matches(".*:[0-9]+/?") ? target.port() : server.port(local);
         if (!call.has(Options.UNCHECKED)) {
-            boolean own = SshServer.isOwnAddress(target.host());
-            tryLogin(server, own ? target.host() : nodeIp, own ? port : server.port());
-        }
-        return new UserData.Inviter(
-                config.nodeName(), target.host(), port, server.hostKeys().get(0));
-    }
-
-    /** The trial has a key of its own, whose command hands out nothing. */
-    private void tryLogin(SshServer server, String address, int port) throws ExitException {
-        try (TemporaryKey key = TemporaryKey.generate()) {
-            String line = "restrict,command=\"onlink --version\" " + key.publicKey() + " " + JoinToken.MARK + " trial";
-            keys.add(line);
-            try {
-                Programs.Result login =
-                        key.logIn(address, port, server.hostKeys().get(0));
-                if (!login.succeeded()) {
-                    throw ExitException.unavailable("a trial login as root at " + address + ":" + port + " has failed: "
-                            + login.output() + "\n" + server.obstacle().orElse("the log of sshd may name the cause")
-                            + ". If sshd refuses only this host's own address, add --force");
-                }
-            } finally {
-                keys.delete(one -> one.strip().equals(line));
+            Optional<String> failure = new TrialLogin(local, own ? port : server.port(local), hostKey).failure(keys);
+            if (failure.isPresent()) {
+                throw ExitException.unavailable(failure.get() + "\n" + TrialLogin.ADVICE
+                        + ". If sshd listens elsewhere, add --address ADDRESS:PORT. If it refuses only this host's own"
+                        + " address, add --force");
             }
         }
+        return new UserData.Inviter(config.nodeName(), target.host(), port, hostKey);
     }
 
     /** The shell creates the file of a redirection readable by all users, who could then get the mesh key. */
@@ -258,7 +244,9 @@ public final class TokenSetup {
         if (settingsFile.equals(ConfigReader.DEFAULT_FILE)) {
             keys.noteUndo();
         }
-        keys.delete(line -> line.contains(" " + data.publicKey() + " " + JoinToken.MARK + " "));
+        keys.disable(
+                line -> line.contains(" " + data.publicKey() + " " + JoinToken.MARK + " "),
+                AuthorizedKeys.EMPTY_COMMENT);
         keys.add(JoinToken.line(data.publicKey(), token, command, pin));
         new Tokens(call, agent).updateSummary();
         err.println(inviter.name() + " accepts " + token.title() + " at " + inviter.address() + ":" + inviter.port()

@@ -28,6 +28,10 @@ import java.util.Optional;
 
 /** This class lists and revokes the join tokens that invite into the mesh of one settings file. */
 public final class Tokens {
+    /** The processes of a connection have the titles "sshd: USER" or, from OpenSSH 9.8 on, "sshd-session: USER". */
+    private static final String END_CONNECTIONS =
+            "To end all SSH connections of root, also your own, run: pkill -f '^sshd(-session)?: root\\b'";
+
     private final Invocation call;
     private final AgentClient agent;
     private final HostSettings settings;
@@ -49,15 +53,18 @@ public final class Tokens {
         Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
         List<List<String>> rows = new ArrayList<>(List.of(List.of("ID", "GROUP", "EXPIRES", "STATE")));
         List<Map<String, Object>> objects = new ArrayList<>();
+        TokenCheck check = new TokenCheck(config, tokens.keys, tokens.now);
         for (JoinToken token : tokens.all()) {
             TokenSummary one = token.summary();
-            String fault = TokenCheck.fault(token, config, tokens.now)
-                    .map(Problem::text)
-                    .orElse("");
-            String state = fault.isEmpty() ? "ok" : fault.substring(one.title().length() + 1);
+            String fault = check.fault(token).map(Problem::text).orElse("");
+            String state = token.pin().isPresent() ? "ok" : "unchecked";
+            if (!fault.isEmpty()) {
+                state = fault.substring(one.title().length() + 1).replaceFirst("^is ", "");
+            }
             rows.add(List.of(one.id(), one.group(), one.expiryDay(), state));
             String expires = one.expiry().map(Instant::toString).orElse("");
-            objects.add(Json.object("id", one.id(), "group", one.group(), "expires", expires, "problem", fault));
+            objects.add(Json.object(
+                    "id", one.id(), "group", one.group(), "expires", expires, "problem", fault, "state", state));
         }
         if (call.wantsJson()) {
             call.out().print(Json.lines(objects));
@@ -90,13 +97,29 @@ public final class Tokens {
         return call.written(0);
     }
 
-    /** Deletes the tokens with this ID or group, and prints a line for each. Returns whether there was one. */
+    /** Revokes the tokens with this ID or group, and prints a line for each. Returns whether there ever was one. */
     public boolean revokeAll(String word) throws ExitException {
         List<JoinToken> chosen =
-                all().stream().filter(one -> one.isCalled(word)).toList();
-        keys.delete(line -> JoinToken.parse(line).filter(chosen::contains).isPresent());
+                all().stream().filter(one -> one.isCalled(word)).distinct().toList();
+        for (JoinToken token : chosen) {
+            keys.disable(line -> JoinToken.parse(line).equals(Optional.of(token)), token.revocation());
+            call.out().println("Revoked " + token.summary().title() + ".");
+        }
         updateSummary();
-        chosen.forEach(one -> call.out().println("Revoked " + one.summary().title() + "."));
+        List<String> lines = keys.lines();
+        for (JoinToken token : chosen) {
+            TokenSummary one = token.summary();
+            if (TokenGate.admits(
+                    lines, token.passesId() ? one.id() : "", token.asksForGroup() ? one.group() : "", now)) {
+                call.out()
+                        .println("warning: an SSH connection that is still open with " + one.title()
+                                + " can fetch invitations, also after a change of the mesh key. " + END_CONNECTIONS);
+            }
+        }
+        if (chosen.isEmpty() && lines.stream().anyMatch(line -> JoinToken.isRevocationOf(line, word))) {
+            call.out().println("This host has already revoked " + word + ".");
+            return true;
+        }
         return !chosen.isEmpty();
     }
 
@@ -126,9 +149,10 @@ public final class Tokens {
     public List<Problem> problems(Config config) {
         updateSummary();
         List<Problem> problems = new ArrayList<>();
+        TokenCheck check = new TokenCheck(config, keys, now);
         try {
             for (JoinToken token : all()) {
-                Optional<Problem> fault = TokenCheck.fault(token, config, now);
+                Optional<Problem> fault = check.fault(token);
                 (fault.isPresent() ? fault : token.summary().expiryNote(now)).ifPresent(problems::add);
             }
         } catch (ExitException e) {
@@ -150,7 +174,7 @@ public final class Tokens {
         }
     }
 
-    /** Names the tokens of all members with which a removed host could fetch the next mesh key. */
+    /** Names the tokens of all members, and the connections, with which a removed host could fetch the next key. */
     public void warnOfThief(String removed) {
         List<String> lines = new ArrayList<>(usableHere());
         // A member that does not answer does not get the new key either.
@@ -164,6 +188,10 @@ public final class Tokens {
                             + " 'onlink key rotate' afterwards.");
             lines.forEach(line -> call.out().println("  " + line));
         }
+        call.out()
+                .println("note: an open SSH connection outlasts its key. If a thief of " + removed + " could log in to"
+                        + " a member, also with a join token, end the connections there before the key changes. "
+                        + END_CONNECTIONS);
     }
 
     /** Another member reports this token. The ID is empty for the rest of a list that did not fit into the report. */
