@@ -56,7 +56,7 @@ public enum Code {
     UNJUDGED(Doctor.FAILS, "", "a check of this host was skipped"),
     HTTP_PORT(Doctor.PASSES, "http", "health, metrics or the control socket cannot be served"),
     STATE_DIR(Doctor.PASSES, "", "the state directory cannot be written"),
-    SETTINGS_EDITED(Doctor.PASSES, "", "the settings file was edited after the agent's start"),
+    SETTINGS_EDITED(Doctor.PASSES, "", "the settings or `authority.pub` were edited after the agent's start"),
     GRANT(Doctor.PASSES, "", "this host's grant lacks a LAN or an IPv6 subnet"),
     TOKEN(Doctor.PASSES, "", "a join token expires within a week, or does not work"),
     NAMES(Doctor.PASSES, "", "`/etc/hosts` does not have the present names of the hosts"),

@@ -1,6 +1,7 @@
 package io.onlink.feature.address;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.InputText;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
@@ -12,6 +13,9 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
@@ -47,6 +51,7 @@ public final class GrantReport implements Subsystem {
         if (!to.isThorough()) {
             return;
         }
+        config.authority().flatMap(file -> deletedKeys(authority, file)).ifPresent(to::problem);
         List<Prefix> granted = prefixes(authority, self);
         List<Prefix> missing = Stream.concat(
                         config.lans().stream()
@@ -77,6 +82,25 @@ public final class GrantReport implements Subsystem {
                             + " a new grant, which interrupts its traffic, run on the authority's"
                             + " host: onlink invite NAME ADDRESS --replace | ssh root@ADDRESS onlink join"));
         }
+    }
+
+    /** Returns a note if the agent trusts a key that the file lacks, because it reads that file only at its start. */
+    private static Optional<Problem> deletedKeys(Authority trusted, Path file) {
+        List<String> deleted = new ArrayList<>(trusted.fingerprints());
+        try {
+            deleted.removeAll(
+                    Authority.parse(InputText.read(file, Authority.MAX_FILE)).fingerprints());
+        } catch (IOException | IllegalArgumentException unreadable) {
+            // A restart would fail now. 'onlink doctor' names the error.
+            return Optional.empty();
+        }
+        if (deleted.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Code.SETTINGS_EDITED
+                .note("the agent still accepts the grants of the authority " + Problem.some(deleted) + ", which was"
+                        + " deleted from " + file + " after the agent's start")
+                .advise("run 'onlink doctor' to check this host's own grant, and then restart the agent"));
     }
 
     /** The members that could claim another host's subnet, or whose grant any host could use. */
