@@ -44,6 +44,7 @@ begin() {
 }
 
 # boot HOST: starts the host with a new network, and with the files that it had at power_off.
+# It waits for the end of the boot, or for the unit in BOOT_TARGET.
 boot() {
   local directory=$LAB_RUN/$1
   make_host "$1"
@@ -54,7 +55,8 @@ boot() {
   INIT[$1]=$(<"$directory/pid")
   # shellcheck disable=SC2034 # for agents.sh
   RUN_DIR[$1]=/proc/${INIT[$1]}/root/run/onlink
-  soon at "$1" 'systemctl -q is-active multi-user.target' 2>/dev/null || die "systemd does not start on host $1"
+  soon at "$1" "systemctl -q is-active ${BOOT_TARGET:-multi-user.target}" 2>/dev/null ||
+    die "systemd does not start on host $1"
 }
 
 # power_off HOST: the host disappears without a last packet. Sets POWERED_OFF to that time.

@@ -26,6 +26,9 @@ start_sshd() {
   say "${NODE_IP[$1]} $(at "$1" 'cat /etc/ssh/ssh_host_ed25519_key.pub')" >>"$LAB_RUN/known_hosts"
 }
 
+# change_sshd HOST LINE: runs the line in /etc/ssh, and restarts sshd.
+change_sshd() { enter "$1" "cd /etc/ssh; $2; start-stop-daemon --stop --retry 30 -p /run/sshd.pid; /usr/sbin/sshd"; }
+
 # allow_login HOST OTHER...: root on HOST can log in to the others. After start_sshd on all of them.
 allow_login() {
   local host
@@ -66,8 +69,17 @@ give_user_data() {
   say "instance-id: $1" >"$root/var/lib/cloud/seed/nocloud-net/meta-data"
 }
 
+# add_application HOST: while the host is off, it gets an enabled unit that waits for the subnet, and so delays the boot.
+add_application() {
+  local units=$LAB_RUN/$1/changes/etc/systemd/system
+  mkdir -p "$units/multi-user.target.wants"
+  printf '%s\n' '[Unit]' {Requires,After}=onlink-subnet.service '[Service]' EnvironmentFile=/run/onlink-subnet.env \
+    'ExecStart=/bin/sleep infinity' >"$units/application.service"
+  ln -s ../application.service "$units/multi-user.target.wants"
+}
+
 # cloud_init_log HOST: prints what cloud-init and the user data have printed in this boot.
-cloud_init_log() { at "$1" 'journalctl -q -o cat -u "cloud-*"'; }
+cloud_init_log() { at "$1" 'journalctl -q -o cat -u "cloud-*" -u onlink-join'; }
 
 # cloud_init_succeeds HOST: whether cloud-init soon ends without an error. Records its log.
 cloud_init_succeeds() {
@@ -80,10 +92,15 @@ cloud_init_succeeds() {
 boot_with_token() { give_user_data "$1" && boot "$1" && cloud_init_succeeds "$1"; }
 
 # use_token HOST INVITER [COMMAND]: logs in with the key of the user data, as anyone could who has read that file.
+# It takes the connection of keep_token_open while that is open.
 use_token() {
   (umask 077 && sed -n '/BEGIN OPENSSH/,/END OPENSSH/ s/^ *//p' "$FILES/user-data.yaml" >"$FILES/token")
   cp "$LAB_RUN/known_hosts" "$FILES"
-  enter "$1" "ssh -nT -i token -o BatchMode=yes -o UserKnownHostsFile=known_hosts root@${NODE_IP[$2]} ${3:-}"
+  enter "$1" "ssh -nT -i token -S /run/token-$2 -o BatchMode=yes -o UserKnownHostsFile=known_hosts \
+    root@${NODE_IP[$2]} ${3:-}"
 }
+
+# keep_token_open HOST INVITER: logs in with the token, and keeps that connection for further commands.
+keep_token_open() { use_token "$1" "$2" '-MNf'; }
 
 token_is_refused() { ends_with 255 'Permission denied' use_token "$@"; }
