@@ -324,6 +324,7 @@ final class CommandTable {
                         Take this host's instances out of DNS, before you stop them.
                         Waits up to 30 s for the name servers of all hosts, and then 5 s for the caches of clients.
                         Ends with exit status 1 if a host has not confirmed. The drain lasts until --undo.
+                        With a name, --undo also ends with 1 if this host has no working instance of that service.
                         $ onlink drain web
                         $ onlink drain web --undo"""),
                 new Command("key", CHANGE, KEY, """

@@ -2,6 +2,7 @@ package io.onlink.cli.query;
 
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.Suggestions;
 import io.onlink.base.inet.ServiceNames;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
@@ -26,13 +27,19 @@ public final class DrainCommand {
     private static final Duration PEERS_AT_SHUTDOWN = Duration.ofSeconds(5);
     private static final Duration CACHES = Duration.ofSeconds(5);
 
-    /** The agent gets this time to learn of a container that has just started. */
-    private static final Duration NEWS = Duration.ofSeconds(3);
+    /**
+     * The instances must stay unchanged for this time after a drain. The agent learns late of a new container, and a
+     * container that exits at once is an instance for a moment after each restart.
+     */
+    private static final Duration STEADY = Duration.ofSeconds(3);
 
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** An instance in one of these states is expected to be in the answers soon after the end of its drain. */
     private static final Set<State> ON_ITS_WAY = EnumSet.of(State.DRAINED, State.UNHEALTHY, State.WAITING);
+
+    /** An instance in one of these states gives a deploy no reason to stop. */
+    private static final Set<State> READY = EnumSet.of(State.OK, State.STANDBY);
 
     private final Invocation call;
     private final AgentClient agent;
@@ -72,6 +79,10 @@ public final class DrainCommand {
         String end = untilRestart ? "" : "; to end the drain: onlink drain " + (service + " --undo").strip();
         if (own.isEmpty()) {
             call.out().println("this host has no instance" + ofService() + ", and new ones stay out of DNS" + end);
+            String similar = similarName(facts);
+            if (!similar.isEmpty()) {
+                call.streams().err().println("onlink: warning: no host offers " + service + similar);
+            }
             return 0;
         }
         List<NodeName> missing =
@@ -105,38 +116,74 @@ public final class DrainCommand {
         }
     }
 
-    /** Returns only when the instances are in the answers, so that a deploy can go on with the next host. */
+    /** Returns 0 only when the instances are in the answers, so that a deploy can go on with the next host. */
     private int undo() throws ExitException {
-        ServiceFacts facts = agent.serviceFacts();
-        if (!service.isEmpty() && facts.drained().contains(LocalServices.ALL)) {
+        if (!service.isEmpty() && agent.serviceFacts().drained().contains(LocalServices.ALL)) {
             throw new ExitException(1, "all services of this host are drained; to end that: onlink drain --undo");
         }
         agent.setDrained(service, false);
-        long start = System.nanoTime();
-        while (isEarly(facts.own(service), Duration.ofNanos(System.nanoTime() - start))) {
-            pause(POLL);
-            facts = agent.serviceFacts();
+        ServiceFacts facts = awaitSteadyInstances();
+        List<Listing> own = running(facts);
+        if (own.isEmpty() && !service.isEmpty()) {
+            String similar = similarName(facts);
+            throw unfinished("this host has no instance of " + service
+                    + (similar.isEmpty() ? "; start one, or see the log of its container" : similar));
         }
-        List<Listing> back = facts.own(service).stream().filter(Listing::isOk).toList();
-        List<Listing> out =
-                facts.own(service).stream().filter(one -> !one.isOk()).toList();
-        out.forEach(one -> call.out()
-                .println(one.service() + " stays out of DNS: it is "
-                        + one.state().label()));
+        own.stream()
+                .filter(one -> !one.isOk())
+                .forEach(one -> call.out()
+                        .println(one.service() + " stays out of DNS: it is "
+                                + one.state().label()));
+        List<Listing> back = own.stream().filter(Listing::isOk).toList();
         List<NodeName> missing = List.of();
         if (!back.isEmpty()) {
             missing = NameServerPoll.await(facts.servers(), back, true, PEERS);
             report(facts, missing, "with");
         }
         call.out().println("the drain has ended; DNS has " + instances(back) + " of this host");
-        return missing.isEmpty() && out.stream().noneMatch(one -> ON_ITS_WAY.contains(one.state())) ? 0 : 1;
+        if (!own.stream().allMatch(one -> READY.contains(one.state()))) {
+            throw new ExitException(1, "an instance" + ofService() + " stays out of DNS; see 'onlink status'");
+        }
+        return missing.isEmpty() ? 0 : 1;
     }
 
-    private static boolean isEarly(List<Listing> own, Duration waited) {
-        if (own.isEmpty()) {
-            return waited.compareTo(NEWS) < 0;
+    /** Waits until this host's instances have stopped changing, and none is on its way into the answers. */
+    private ServiceFacts awaitSteadyInstances() throws ExitException {
+        ServiceFacts facts = agent.serviceFacts();
+        long start = System.nanoTime();
+        long changed = start;
+        while (true) {
+            boolean steady = System.nanoTime() - changed >= STEADY.toNanos();
+            boolean late = System.nanoTime() - start >= PEERS.plus(STEADY).toNanos();
+            List<Listing> before = running(facts);
+            if (steady && (late || before.stream().noneMatch(one -> ON_ITS_WAY.contains(one.state())))) {
+                return facts;
+            } else if (late) {
+                throw unfinished("this host's instances" + ofService() + " keep changing; see their logs");
+            }
+            pause(POLL);
+            facts = agent.serviceFacts();
+            if (!running(facts).equals(before)) {
+                changed = System.nanoTime();
+            }
         }
-        return waited.compareTo(PEERS) < 0 && own.stream().anyMatch(one -> ON_ITS_WAY.contains(one.state()));
+    }
+
+    /** Leaves out an instance that has got its stop signal, because its successor may run beside it. */
+    private List<Listing> running(ServiceFacts facts) {
+        return facts.own(service).stream()
+                .filter(one -> one.state() != State.STOPPING)
+                .toList();
+    }
+
+    private static ExitException unfinished(String text) {
+        return new ExitException(1, "the drain has ended, but " + text);
+    }
+
+    /** Returns a suggestion for a name that no host offers, or an empty text. */
+    private String similarName(ServiceFacts facts) {
+        List<String> names = facts.listings().stream().map(Listing::service).toList();
+        return service.isEmpty() || names.contains(service) ? "" : Suggestions.suggest(service, names);
     }
 
     private void report(ServiceFacts facts, List<NodeName> missing, String withOrWithout) {
