@@ -61,9 +61,12 @@ public final class OnlinkCommand {
         boolean all = words.contains("--all");
         if (command.subcommands().isEmpty()) {
             // Help is printed even if another flag is wrong.
-            return words.contains("-h") || words.contains("--help")
-                    ? Help.answer(command, path, List.of("--help"), all, streams)
-                    : command.action().run(Invocation.parse(command, words, environment, streams));
+            if (words.contains("-h") || words.contains("--help")) {
+                return Help.answer(command, path, List.of("--help"), all, streams);
+            }
+            Invocation call = Invocation.parse(command, words, environment, streams);
+            call.refuseSecondValues();
+            return command.action().run(call);
         }
         if (words.isEmpty() || words.get(0).startsWith("-")) {
             List<String> first = words.stream()

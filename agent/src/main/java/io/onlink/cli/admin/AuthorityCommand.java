@@ -79,9 +79,6 @@ public final class AuthorityCommand {
             if ((values.isEmpty() && option.required()) || values.contains("")) {
                 throw misuse(call, (option.name() + " " + option.label()).strip() + " is missing");
             }
-            if (values.size() > 1 && !List.of(Options.IPS, Options.SUBNETS).contains(option)) {
-                throw misuse(call, option.name() + " is given " + values.size() + " times");
-            }
         }
     }
 

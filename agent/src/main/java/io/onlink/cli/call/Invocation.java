@@ -55,6 +55,23 @@ public record Invocation(
         return new Invocation(command, own, flags, environment, streams);
     }
 
+    /**
+     * Refuses a flag that has different values if the command would use only one of them. The flags {@code -o} and
+     * {@code -c} only shape the output, so their last value counts. {@link Flags} refuses repeated settings.
+     */
+    public void refuseSecondValues() throws ExitException {
+        for (Option option : command.options()) {
+            List<String> values = values(option);
+            boolean single = option.name().startsWith("--") && !option.isRepeatable();
+            if (single && Set.copyOf(values).size() > 1) {
+                // The message leaves out the values, because the URL of a webhook can be a secret.
+                throw new ExitException(
+                        settings().isEmpty() ? ExitException.USAGE : ExitException.CONFIG,
+                        option.name() + " is given " + values.size() + " times\nIt takes only one value.");
+            }
+        }
+    }
+
     /** One value for each time that the option is given; a missing value is an empty text. */
     public List<String> values(Option option) {
         return own.stream()

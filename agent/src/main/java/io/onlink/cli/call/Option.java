@@ -18,6 +18,11 @@ public record Option(
         String help) {
     static final String REPEATABLE = " May be repeated; commas separate values.";
 
+    /** Whether the command uses each value of a repeated flag. */
+    boolean isRepeatable() {
+        return help.contains(REPEATABLE);
+    }
+
     static Option optional(String name, String label, String help) {
         return new Option(name, label, false, null, help);
     }

@@ -117,7 +117,7 @@ public final class JoinCommand {
                             .findFirst()
                             .orElseThrow(() -> ExitException.config("the grant is for " + grant.nodeIps()
                                     + ", but this host has the address " + detected
-                                    + ". If it is behind NAT, invite it again with a further --node-ip " + detected
+                                    + ". If it is behind NAT, invite it again with --node-ip " + detected
                                     + "\nNo settings were written."))
                             .toString());
         }

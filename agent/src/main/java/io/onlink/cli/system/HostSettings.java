@@ -45,6 +45,11 @@ public final class HostSettings {
                 flags.add(flag);
             }
         }
+        List<String> files =
+                call.flags().stream().filter(flag -> flag.startsWith(config)).toList();
+        if (files.stream().distinct().count() > 1) {
+            throw ExitException.config("--config is given " + files.size() + " times\nIt takes only one value.");
+        }
         if (call.has(Options.METRICS)) {
             if (has(Setting.HTTP)) {
                 throw ExitException.config(
