@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * This record says where the Prometheus of {@code onlink monitoring} sends its alerts.
@@ -33,6 +35,11 @@ record Notifications(Kind kind, URI url) {
 
     /** The repository's {@code alertmanager.yml} has this URL. */
     private static final String EXAMPLE = "https://hooks.example/onlink";
+
+    /** The form is {@code [USER@]HOST[:PORT]}. Java's own parser refuses the underscore in names of Compose. */
+    private static final Pattern SERVER = Pattern.compile("(?:.*@)?(?:[\\w.%-]+|\\[.+])(?::([0-9]{1,5})?)?");
+
+    private static final int MAX_PORT = 65535;
 
     /** These are the choices. */
     enum Kind {
@@ -88,11 +95,27 @@ record Notifications(Kind kind, URI url) {
         if (!List.of("http", "https").contains(String.valueOf(url.getScheme())) || url.getRawAuthority() == null) {
             throw ExitException.config(flag + "this is no URL of HTTP or HTTPS" + form);
         }
+        if (text.matches(kind == Kind.WEBHOOK ? ".*,https?://.*" : ".*,.*")) {
+            throw ExitException.config(flag + "give only one URL; add the others to "
+                    + (kind == Kind.WEBHOOK ? "alertmanager/alertmanager.yml" : "prometheus/prometheus.yml"));
+        }
+        if (!isServer(url.getRawAuthority())) {
+            throw ExitException.config(flag + "this URL has no valid HOST or HOST:PORT" + form);
+        }
         if (kind == Kind.ALERTMANAGER && (url.getRawAuthority().contains("@") || url.getRawQuery() != null)) {
             throw ExitException.config(flag + "Prometheus takes no password and no query in this URL; leave them out,"
                     + " and add basic_auth to prometheus/prometheus.yml");
         }
         return new Notifications(kind, url);
+    }
+
+    private static boolean isServer(String authority) {
+        Matcher server = SERVER.matcher(authority);
+        if (!server.matches()) {
+            return false;
+        }
+        int port = server.group(1) == null ? PORT : Integer.parseInt(server.group(1));
+        return port >= 1 && port <= MAX_PORT;
     }
 
     /**
