@@ -458,6 +458,10 @@ class GrantLifeTest {
 
         assertThat(run("remove job-* --yes").out()).contains("The pool of job-* is free.");
         granted("x", address(2), inPool);
+        assertThat(run("remove job-* --yes").out()).contains("The pool of job-* is free already.");
+
+        join(note(mesh.token("job-*", address(3)), "job-*", address(3)).orElseThrow());
+        assertThat(run("remove job-* --yes").out()).contains("Removed job-", "The pool of job-* is free.");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.onlink.cli.admin;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
 import io.onlink.cli.call.Interruption;
@@ -17,12 +18,14 @@ import io.onlink.cli.grant.Holder;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostKeys;
+import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.token.Tokens;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.grant.AuthorityKey;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.rotation.protocol.Transcript;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -134,7 +137,11 @@ public final class KeyCommands {
             session.requireWritable();
             session.requireMembers();
             Granting granting = session.granting();
-            if (!granting.knows(group)) {
+            if (!granting.knows(group) && granting.isOutdated(group)) {
+                new Tokens(call, agent).revokeAll(group);
+                call.out().println("The pool of " + group + " is free already.");
+                return;
+            } else if (!granting.knows(group)) {
                 throw new ExitException(
                         1,
                         "the authority has no pool for a group " + Problem.word(group) + "; see 'onlink token list'");
@@ -221,6 +228,9 @@ public final class KeyCommands {
         Config config = call.config();
         if (config.insecure()) {
             throw ExitException.config("this mesh has no key, because 'insecure' is set");
+        }
+        if (new HostSettings(call).isGiven(Setting.STATE_DIR) && !Files.isDirectory(config.stateDir())) {
+            throw ExitException.config("--state-dir: " + config.stateDir() + " is no directory; give the agent's");
         }
         HostKeys keys = HostKeys.read(config.keyFile(), config.stateDir());
         Keyring current = keys.current();

@@ -1,6 +1,7 @@
 package io.onlink.cli.grant;
 
 import io.onlink.base.config.Setting;
+import io.onlink.base.error.Suggestions;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -78,7 +80,7 @@ public final class Granting {
             if (Collections.disjoint(one.meshKeys(), mesh.meshKeys())) {
                 list.revoked.remove(one);
                 if (one.grant().isGroup() && hostsOf(one.grant().name()).isEmpty()) {
-                    list.valid.removeIf(named(one.grant().name()));
+                    endGroup(one.grant().name());
                 }
             }
         }
@@ -132,6 +134,11 @@ public final class Granting {
         return names().contains(name);
     }
 
+    /** Returns whether a change of the mesh key has ended a grant of this host, or the pool of this removed group. */
+    public boolean isOutdated(String name) {
+        return list.outdated.stream().anyMatch(named(name));
+    }
+
     /** Returns the names of the members and of the valid grants. */
     Set<String> names() {
         return Stream.concat(mesh.members().stream(), list.valid.stream())
@@ -176,6 +183,13 @@ public final class Granting {
 
     /** Revokes all grants of the name, and gives the name and its subnets to a new node key at any free address. */
     Holder replace(Wish wish, NodeKey key) {
+        boolean removed = mesh.removals().stream()
+                .anyMatch(removal -> removal.node().name().text().equals(wish.name));
+        if (!knows(wish.name) && !isOutdated(wish.name) && !removed) {
+            throw new IllegalArgumentException("no member and no listed grant has the name " + wish.name
+                    + Suggestions.suggest(wish.name, new TreeSet<>(names()))
+                    + "\nNothing was revoked. Check the name, or invite that host without --replace.");
+        }
         Optional<Holder> member = mesh.member(wish.name);
         boolean heard = mesh.isLive(wish.name) && !mesh.silent().contains(wish.name);
         if (heard
@@ -207,7 +221,7 @@ public final class Granting {
 
     /** Gives a further grant to a host that keeps its name, its node key and its prefixes. */
     Holder renew(Wish wish, Optional<NodeKey> given) {
-        if (!knows(wish.name) && list.outdated.stream().noneMatch(named(wish.name))) {
+        if (!knows(wish.name) && !isOutdated(wish.name)) {
             Optional<Holder> there = GrantList.latest(mesh.members(), one -> one.hasAny(wish.addresses));
             throw new IllegalArgumentException(wish.name + " is no member; check the name, or "
                     + (there.isPresent()
@@ -495,8 +509,12 @@ public final class Granting {
         }
         list.revive(named(name));
         revokeAliases(name);
-        // A list from a backup may lack the key that the member has now.
-        mesh.member(name).filter(member -> member.key().isPresent()).ifPresent(list.valid::add);
+        // A list from a backup may lack the key that the member has now. Any revocation of the name ends a grant
+        // without a key.
+        mesh.member(name)
+                .filter(member ->
+                        member.key().isPresent() || list.valid.stream().noneMatch(named(name)))
+                .ifPresent(list.valid::add);
         if (mesh.member(name).isEmpty()
                 && list.valid.stream().anyMatch(named(name).and(one -> one.key().isEmpty()))) {
             warnings.add("the authority does not know the node key of " + name + ". A grant that 'onlink authority sign"
@@ -548,7 +566,14 @@ public final class Granting {
         if (!mesh.meshKeys().isEmpty()) {
             list.revoked.add(new GrantList.Revoked(grant, mesh.meshKeys()));
         } else if (grant.isGroup()) {
-            list.valid.removeIf(named(grant.name()));
+            endGroup(grant.name());
+        }
+    }
+
+    /** Frees the pool. The list keeps the name, so that a repeat of the removal differs from a mistyped group. */
+    private void endGroup(String group) {
+        if (list.valid.removeIf(named(group))) {
+            list.outdated.add(new Holder(group, Optional.empty(), List.of(), List.of()));
         }
     }
 

@@ -128,6 +128,17 @@ class GrantingTest {
         assertThat(result).contains(expected);
     }
 
+    /** The list lacks the member "old", as after a restore. The host "off" has no node key, and no listed grant. */
+    @ParameterizedTest
+    @CsvSource({"db, 192.0.2.2", "invited, 192.0.2.9", "old, 192.0.2.3", "off, 192.0.2.9"})
+    void replacementRevokesTheHostOfThatName(String name, String address) throws ConfigException {
+        Granting rules = rules();
+
+        rules.replace(new Granting.Wish(name, List.of(Ipv4.parse(address)), List.of(), List.of()), NEW);
+
+        assertThat(rules.revocations()).extracting(Holder::name).containsExactly(name);
+    }
+
     @Test
     void fullPoolIsNamed() {
         live.addAll(holders("web-00000000 - - 10.50.0.0/24", "web-00000001 - - 10.50.1.0/24"));
