@@ -12,6 +12,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Job;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
@@ -376,11 +377,22 @@ public final class ControlApi implements AutoCloseable {
                 .orElse(Response.text(503, "the agent has no files for dnsmasq"));
     }
 
+    /** The status is 202 if the old keys of a pair stay in use, because only both agents together can replace them. */
     private Response rekey() {
-        return subsystems
+        Response started = subsystems
                 .find(Encryption.class)
                 .map(Encryption::rekey)
                 .orElse(Response.text(503, "the agent is starting; try again"));
+        List<String> silent = status(false).peers().stream()
+                .filter(one -> one.silence().isPresent())
+                .filter(one -> one.encryption().filter(PairStatus::hasKeys).isPresent())
+                .map(one -> one.peer().name().text())
+                .toList();
+        if (silent.isEmpty()) {
+            return started;
+        }
+        return Response.text(
+                202, "the old keys stay in use with " + Problem.some(silent) + " until the agent there answers again");
     }
 
     /**

@@ -217,6 +217,10 @@ public final class RunControl implements ControlApi.Agent {
                     "this host's settings have the subnet " + subnet
                             + "; change it with 'onlink set --force subnet=PREFIX'"));
         }
+        if (subnets.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    Response.text(409, "this host has no subnet yet; 'onlink status' shows what the agent waits for"));
+        }
         if (status.refused().stream()
                 .noneMatch(one -> one.member().equals(given.nodeName())
                         && one.subnets().stream().anyMatch(subnets::contains)

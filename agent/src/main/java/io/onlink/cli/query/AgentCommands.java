@@ -12,6 +12,7 @@ import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.LiveStatus;
 import io.onlink.cli.client.Printout;
 import io.onlink.cli.system.PodmanNetwork;
+import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.control.StatusTable;
@@ -25,6 +26,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The short commands that put one question or order to the running agent, such as {@code status} and {@code leave}. Each checks
@@ -152,6 +155,9 @@ public final class AgentCommands {
         AgentClient agent = AgentLookup.find(call);
         Network network = agent.network(runtime);
         call.out().print(apply ? Runtimes.connect(runtime, network, agent.location()) + "\n" : runtime.text(network));
+        if (apply && runtime == ContainerRuntime.PODMAN && !Programs.exists("podman")) {
+            call.streams().err().println("onlink: warning: the network's file is there, but podman is not installed");
+        }
         return call.written(0);
     }
 
@@ -174,15 +180,12 @@ public final class AgentCommands {
         List<Prefix> before = agent.liveStatus().subnets();
         agent.renumber().print(call.out());
         if (refused) {
-            AgentWait.<String>untilNone(
-                            () -> {
-                                LiveStatus now = agent.liveStatus();
-                                return now.ready() && !now.subnets().equals(before)
-                                        ? List.of()
-                                        : List.of("note: the agent is not ready yet; see 'onlink status'");
-                            },
-                            AgentWait.PATIENCE)
-                    .forEach(call.out()::println);
+            Supplier<List<LiveStatus>> unchanged = () -> Stream.of(agent.liveStatus())
+                    .filter(now -> !now.ready() || now.subnets().equals(before))
+                    .toList();
+            if (!AgentWait.untilNone(unchanged, AgentWait.PATIENCE).isEmpty()) {
+                throw ExitException.unavailable("the agent is not ready with a new subnet yet; see 'onlink status'");
+            }
             updatePodman(agent, call.streams().err());
         }
         return 0;
