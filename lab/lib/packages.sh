@@ -136,6 +136,7 @@ install_for_lab() {
   need iptables-legacy iptables
   need_file /usr/bin/python3 python3
   need mkfs.ext4 e2fsprogs
+  need ssh-keygen openssh-client
   install_for_demo
 }
 
