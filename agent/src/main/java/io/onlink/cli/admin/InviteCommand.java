@@ -95,6 +95,9 @@ public final class InviteCommand {
     private static int invite(Invocation call) throws ConfigException, ExitException {
         Map<Setting, String> host = host(call);
         String invited = host.getOrDefault(Setting.NODE_NAME, "");
+        if (!call.value(Options.NEW_NAME, invited).equals(invited)) {
+            throw ExitException.config("NAME and --node-name differ; an invitation is for one host, so give one name");
+        }
         TokenGate.check(call, invited);
         Optional<AuthorityDirectory> authority = AuthorityDirectory.find(call, Options.SIGNER);
         AgentClient agent = AgentLookup.exact(call);
