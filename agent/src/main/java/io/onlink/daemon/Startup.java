@@ -330,7 +330,7 @@ public record Startup(
                                 config.ephemeral() ? Set.of(Feature.EPHEMERAL) : Set.<Feature>of(),
                                 config.bridge().isPresent() ? Set.of(Feature.BRIDGE) : Set.<Feature>of(),
                                 config.dns() ? Set.of(Feature.DNS) : Set.<Feature>of(),
-                                Set.of(Feature.REPORTS, Feature.FORGETS))
+                                Set.of(Feature.REPORTS, Feature.FORGETS, Feature.PASSES_NEWS))
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),

@@ -61,7 +61,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
 
     void afterPass(PassReport report) {
         seenLeaves = report.news().left();
-        coordinator.spread(report.news().alive(), report.news().known().size());
+        coordinator.spread(report.news().alive());
         if (!joined && report.status().viewComplete()) {
             joined = true;
             agent.runAfter(10 * VirtualTime.MILLI, this::askWhoHasLeft);
@@ -125,6 +125,11 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         if (removal.node().key().equals(Optional.of(host.nodeKey.key()))) {
             after(Duration.ZERO, host::leave);
         }
+    }
+
+    @Override
+    public void forgot() {
+        agent.pathsChanged();
     }
 
     @Override

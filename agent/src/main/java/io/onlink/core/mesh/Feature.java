@@ -58,7 +58,9 @@ public enum Feature {
     /** A name server at its IPv4 tunnel address answers for its workloads. */
     DNS(23),
     /** It chooses its subnet, and takes the oldest reserved subnet if no other one is free. */
-    KNOWS_RESERVATIONS(24);
+    KNOWS_RESERVATIONS(24),
+    /** It passes on each removal and each {@code onlink forget} that it learns of. */
+    PASSES_NEWS(25);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 

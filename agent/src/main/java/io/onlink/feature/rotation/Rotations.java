@@ -113,7 +113,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         PassReport.News news = report.news();
         boolean whole = report.status().viewComplete();
         thread.execute(() -> {
-            coordinator().spread(news.alive(), news.known().size());
+            coordinator().spread(news.alive());
             complete = whole;
         });
     }
@@ -177,6 +177,11 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
                 (own ? "this host" : other) + " is removed from the mesh, says " + by,
                 Map.of("by", by.text()));
         (own ? loop.leave : loop.passSoon).run();
+    }
+
+    @Override
+    public void forgot() {
+        loop.passSoon.run();
     }
 
     @Override

@@ -9,18 +9,14 @@ import io.onlink.core.mesh.member.Removal;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,17 +24,6 @@ import java.util.stream.Stream;
  * agent of the host where the user runs them. It sends signed requests, called orders, to the other hosts.
  */
 public final class Coordinator {
-    /**
-     * On average, this many members send a joining host the results of {@code onlink remove} and {@code onlink forget}.
-     */
-    private static final int WITNESSES = 8;
-
-    /**
-     * Messages to a joining host are repeated for this long, because that host ignores a sender until it has learned
-     * through gossip that the sender is a member.
-     */
-    private static final Duration SPREAD = Duration.ofSeconds(10);
-
     private static final String STEPS =
             "Run 'onlink set accept-keys=true', and the line that it prints; not where Kubernetes or another tool"
                     + " writes the key file. Or change the key by hand:\n"
@@ -48,12 +33,7 @@ public final class Coordinator {
 
     private final Parts parts;
     private final RandomGenerator random;
-
-    /**
-     * This set has the boot ids (ids of agent runs) of the removed hosts that this agent has notified of their removal
-     * or has skipped. It skips hosts at random so that only a few members notify each host.
-     */
-    private Set<Long> told = Set.of();
+    private final News news;
 
     /**
      * The code for {@code onlink key}, {@code onlink remove} and {@code onlink forget} shares these objects.
@@ -78,6 +58,7 @@ public final class Coordinator {
     public Coordinator(Parts parts, RandomGenerator random) {
         this.parts = parts;
         this.random = random;
+        this.news = new News(parts, random);
     }
 
     public void list(boolean json, Transcript out) {
@@ -213,7 +194,7 @@ public final class Coordinator {
                 .toList();
         List<Host> peers = Stream.concat(Stream.of(parts.self.host()), reachable(others).stream())
                 .toList();
-        Signed order = removals(List.of(new Removal(target.node(), approval)));
+        Signed order = removals(parts, List.of(new Removal(target.node(), approval)));
         parts.orders.announce(peers, order, receipts -> {
             Optional<String> refusal = Planning.refusal(receipts, parts.self.host());
             if (refusal.isPresent()) {
@@ -245,7 +226,7 @@ public final class Coordinator {
             var unused = target(parts.self.name(), out);
             return;
         }
-        Signed order = removals(List.of(removal));
+        Signed order = removals(parts, List.of(removal));
         parts.orders.announce(
                 Stream.concat(Stream.of(parts.self.host()), reachable(parts.hosts.all()).stream())
                         .toList(),
@@ -270,57 +251,18 @@ public final class Coordinator {
         }
     }
 
-    private Signed removals(List<Removal> removals) {
+    static Signed removals(Parts parts, List<Removal> removals) {
         return parts.orders.sign(Order.newBuilder().setStep(Order.Step.REMOVE).setRemovals(OrderCodec.lines(removals)));
     }
 
     /**
-     * Tells hosts that have joined or returned about earlier {@code onlink remove} and {@code onlink forget} commands.
+     * Tells other hosts about {@code onlink remove} and {@code onlink forget} commands that they may have missed.
      * Call this method after each route reconciliation.
      *
      * @param alive the advertisements of all hosts that are alive according to gossip
      */
-    public void spread(List<Advertisement> alive, int meshSize) {
+    public void spread(List<Advertisement> alive) {
         parts.hosts.hear(alive);
-        List<Host> arrived = reachable(parts.hosts.register.takeArrived().stream()
-                .flatMap(name -> parts.hosts.find(name).stream())
-                .toList());
-        spreadRemovals(arrived, meshSize);
-        List<Forgetting> runs = parts.hosts.forgettings.all();
-        if (!runs.isEmpty()) {
-            tell(
-                    arrived.stream().filter(host -> !parts.hosts.cannotForget(host.name())),
-                    meshSize,
-                    () -> Forget.order(parts, runs));
-        }
-    }
-
-    /**
-     * Sends the list of removed hosts to the hosts that have just joined or returned, and to removed hosts that still
-     * gossip. In a large mesh, this host sends the list to only a random share of these receivers, because the other
-     * members send it too.
-     */
-    private void spreadRemovals(List<Host> arrived, int meshSize) {
-        List<Removal> removals = parts.hosts.exclusions.removals();
-        if (removals.isEmpty()) {
-            return;
-        }
-        List<Host> removed = parts.hosts.removed();
-        tell(
-                Stream.concat(
-                        arrived.stream(),
-                        removed.stream().filter(host -> host.node().key().isPresent() && !told.contains(host.boot()))),
-                meshSize,
-                () -> removals(removals));
-        told = removed.stream().map(Host::boot).collect(Collectors.toSet());
-    }
-
-    private void tell(Stream<Host> hosts, int meshSize, Supplier<Signed> news) {
-        List<Host> some = hosts.filter(any -> random.nextInt(Math.max(1, meshSize)) < WITNESSES)
-                .toList();
-        if (!some.isEmpty()) {
-            Signed order = news.get();
-            parts.orders.send(some, host -> order, SPREAD, any -> {});
-        }
+        news.spread();
     }
 }

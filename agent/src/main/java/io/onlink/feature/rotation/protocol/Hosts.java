@@ -58,6 +58,13 @@ public final class Hosts {
         return claim != null && !claim.features().contains(Feature.FORGETS);
     }
 
+    /** Returns whether the peer's version passes removals and forgotten hosts on to other hosts. */
+    boolean passesNews(NodeName name) {
+        Advertisement claim =
+                register.member(name).map(HostRegister.Entry::claim).orElse(null);
+        return claim != null && claim.features().contains(Feature.PASSES_NEWS);
+    }
+
     /** Returns the member of the mesh that has this name, even if that member is unreachable. */
     Optional<Host> find(NodeName name) {
         return register.member(name).map(Hosts::host);

@@ -42,7 +42,7 @@ public final class Orders {
      * long. Gossip detects any longer outage, and then also the host's return, at which the host is told what it has
      * missed.
      */
-    private static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
+    static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
 
     private final Self self;
     private final Hosts hosts;

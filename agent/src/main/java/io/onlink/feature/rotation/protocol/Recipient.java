@@ -66,6 +66,9 @@ public final class Recipient {
          * reconcile its routes, so that the removal takes effect.
          */
         void removed(Removal removal, NodeName by);
+
+        /** Reports a new {@code onlink forget}. The listener must cause a call of {@link Coordinator#spread}. */
+        void forgot();
     }
 
     private static final class Refusal extends Exception {
@@ -193,16 +196,19 @@ public final class Recipient {
     }
 
     private void remove(Order order, Host sender) throws Refusal {
+        List<Removal> removals;
+        try {
+            removals = order.getRemovals()
+                    .lines()
+                    .limit(Exclusions.MAX_REMOVALS)
+                    .map(Removal::parse)
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw new Refusal("it cannot read the order", false);
+        }
         Optional<String> problem = Optional.empty();
-        for (String line :
-                order.getRemovals().lines().limit(Exclusions.MAX_REMOVALS).toList()) {
-            Removal removal;
-            try {
-                removal = Removal.parse(line);
-            } catch (IllegalArgumentException e) {
-                throw new Refusal("it cannot read the order", false);
-            }
-            if (hosts.exclusions.removals().stream().anyMatch(known -> known.isSameAs(removal))) {
+        for (Removal removal : missed(removals)) {
+            if (isKnown(removal)) {
                 continue;
             } else if (!self.isApproved(Removal.statement(removal.node()), removal.approval())) {
                 problem = Optional.of("it needs the signature of its authority");
@@ -215,6 +221,23 @@ public final class Recipient {
         if (problem.isPresent()) {
             throw new Refusal(problem.get(), false);
         }
+    }
+
+    /**
+     * Returns the removals that this host has missed, from a list that begins with the oldest. If this host's list is
+     * full, it has dropped the removals before the first one that it knows. They must not displace newer ones.
+     */
+    private List<Removal> missed(List<Removal> removals) {
+        boolean hasDropped = hosts.exclusions.removals().size() == Exclusions.MAX_REMOVALS
+                && removals.stream().anyMatch(this::isKnown);
+        return removals.stream()
+                .dropWhile(removal -> hasDropped && !isKnown(removal))
+                .filter(removal -> !isKnown(removal))
+                .toList();
+    }
+
+    private boolean isKnown(Removal removal) {
+        return hosts.exclusions.removals().stream().anyMatch(known -> known.isSameAs(removal));
     }
 
     private void forget(Order order) throws Refusal {
@@ -238,6 +261,7 @@ public final class Recipient {
                 throw new Refusal("it needs the signature of its authority", false);
             } else if (hosts.forgettings.add(run)) {
                 hosts.register.forget(run.names());
+                listener.forgot();
             }
         }
     }

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** These methods update a {@link HostRegister} as the agent's main loop does, for tests that run no such loop. */
 public final class Registers {
@@ -31,7 +32,7 @@ public final class Registers {
      * were removed because it did not answer probes.
      */
     public static void pass(HostRegister register, Collection<Advertisement> peers, Set<NodeName> silent) {
-        List<NodeName> names = peers.stream().map(Advertisement::name).toList();
+        Set<NodeName> names = peers.stream().map(Advertisement::name).collect(Collectors.toSet());
         for (HostRegister.Entry host : register.members()) {
             if (host.claim() != null && !names.contains(host.node().name())) {
                 lose(register, host.claim(), Departure.Cause.NO_ANSWER);

@@ -49,8 +49,11 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     Keyring file;
     boolean acceptsKeys = true;
     final MemoryFiles disk = new MemoryFiles();
-    Set<Feature> features = Set.of(Feature.FORGETS);
+    Set<Feature> features = Set.of(Feature.FORGETS, Feature.PASSES_NEWS);
     boolean running;
+
+    /** A host with this flag stores removals and forgotten hosts, but tells no other host of them. */
+    boolean silentAboutNews;
 
     /** This number identifies the host's side of a network partition. Only hosts on the same side reach each other. */
     int side;
@@ -65,6 +68,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     private final int number;
     private StoredKeys stored = StoredKeys.NONE;
     private List<Object> source = List.of();
+    private List<Advertisement> alive = List.of();
     private Keyring counting;
     private Coordinator.Parts parts;
     private Coordinator coordinator;
@@ -73,7 +77,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         this.mesh = mesh;
         this.number = number;
         this.file = file;
-        this.name = new NodeName(Character.toString('a' + number));
+        this.name = new NodeName(number < 26 ? Character.toString('a' + number) : "host-" + number);
         this.keys = NodeKeyPair.generate(mesh.random);
     }
 
@@ -85,8 +89,8 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                         name,
                         new Run(boot, 1, 5114, "test", Optional.empty()),
                         new Claim(
-                                Ipv4.parse("172.16.0." + (number + 1)),
-                                List.of(Prefix.parse("10.42." + number + ".0/24")),
+                                Ipv4.parse("172.16." + number / 250 + "." + (number % 250 + 1)),
+                                List.of(Prefix.parse("10." + (42 + number / 250) + "." + number % 250 + ".0/24")),
                                 1,
                                 GrantToken.NONE,
                                 false,
@@ -163,7 +167,14 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                     heard.stream()
                             .filter(peer -> !parts.hosts().exclusions.isRemoved(peer))
                             .toList());
-            coordinator.spread(heard, heard.size());
+            alive = heard;
+            spread();
+        }
+    }
+
+    private void spread() {
+        if (running && !silentAboutNews) {
+            coordinator.spread(alive);
         }
     }
 
@@ -274,7 +285,14 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     public void keysChanged(String what, NodeName by) {}
 
     @Override
-    public void removed(Removal removal, NodeName by) {}
+    public void removed(Removal removal, NodeName by) {
+        mesh.after(Duration.ofMillis(50), this::spread);
+    }
+
+    @Override
+    public void forgot() {
+        mesh.after(Duration.ofMillis(50), this::spread);
+    }
 
     @Override
     public String toString() {

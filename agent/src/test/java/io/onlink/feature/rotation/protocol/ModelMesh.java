@@ -27,6 +27,9 @@ final class ModelMesh {
     /** The share of frames that are lost. */
     double loss;
 
+    /** Without this flag, a host's view changes only when the test calls {@link ModelHost#look}. */
+    boolean gossips = true;
+
     Predicate<Frame> drops = frame -> false;
 
     /** Runs whenever a host has stored keys. */
@@ -60,8 +63,19 @@ final class ModelMesh {
         return host;
     }
 
+    /** Starts a host that has the name and the address of {@code old}, and a new node key. */
+    ModelHost replace(ModelHost old) {
+        int number = hosts.indexOf(old);
+        ModelHost host = new ModelHost(this, number, firstKey);
+        hosts.set(number, host);
+        host.start();
+        return host;
+    }
+
     private void gossip() {
-        hosts.forEach(ModelHost::look);
+        if (gossips) {
+            hosts.forEach(ModelHost::look);
+        }
         after(Duration.ofSeconds(2), this::gossip);
     }
 
