@@ -46,7 +46,8 @@ class RolloutTest {
                         List.of(),
                         Map.of(),
                         new Streams(InputStream.nullInputStream(), out, out, false)),
-                config(setting));
+                config(setting),
+                List.of());
     }
 
     @Test
@@ -77,9 +78,11 @@ class RolloutTest {
                                 "other\t192.0.2.2\tnames=false\t" + setting.key() + "=" + other,
                                 "released\t192.0.2.3\tnames=false")
                         .map(Answers.OtherHost::parse)
-                        .toList());
+                        .toList(),
+                List.of());
 
-        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("for host in 192.0.2.2 192.0.2.3; do");
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .contains("for host in other=192.0.2.2 released=192.0.2.3; do");
     }
 
     @Test

@@ -138,6 +138,50 @@ class SetCommandTest {
                         "warning: allow: no known host matches 'any'; 'onlink members' lists the names, and * stands for all hosts");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            set allow=a:tcp/80,a:udp/53 | allow-=a:udp/53 'allow+=*:icmp,a:tcp/22'
+            set --allow=a:tcp/80        | 'allow+=*:icmp,a:tcp/22'
+            set allow=none              | 'allow+=*:icmp,a:tcp/22,a:tcp/80'
+            unset allow                 | 'allow+=*:icmp,a:tcp/22,a:tcp/80'
+            """, quoteCharacter = '"')
+    void droppedRulesAreListedWithTheWayBack(String line, String undo) throws IOException {
+        Files.writeString(file, TEXT + "access: count\nallow: ['*:icmp', a:tcp/22, a:tcp/80]\n");
+
+        assertThat(run(line)).as(printed()).isZero();
+
+        assertThat(printed())
+                .contains("warning: a loses these rules", ":\n  *:icmp\n  a:tcp/22\n")
+                .contains("run on a: onlink set " + undo + "\n");
+        assertThat(run("set " + undo.replace("'", ""))).isZero();
+        assertThat(forScript("config allow").substring(2).split("[,\\s]+", -1))
+                .containsExactlyInAnyOrder("*:icmp", "a:tcp/22", "a:tcp/80");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"set allow-=a:tcp/22", "set allow+=a:icmp", "'set allow=a:22/tcp,a:icmp'", "set mtu=1400"})
+    void rulesThatStayOrAreNamedGetNoWarning(String line) throws IOException {
+        Files.writeString(file, TEXT + "access: count\nallow: a:tcp/22\n");
+
+        assertThat(run(line)).as(printed()).isZero();
+
+        assertThat(printed()).doesNotContain("warning");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            seed-=b,x          | seed has no x, so it was not removed
+            seed+=d seed-=x    | seed has no x, so it was not removed
+            allow-=a:tcp/22    | allow has no a:tcp/22, so it was not removed
+            """)
+    void mistypedValueOfARemovalIsNamed(String words, String note) throws IOException {
+        Files.writeString(file, TEXT + "seed: [b, c]\n");
+
+        assertThat(run("set " + words)).as(printed()).isZero();
+
+        assertThat(printed()).contains(note);
+    }
+
     @Test
     void ruleForAServiceGetsNoWarning() {
         assertThat(run("set access=count allow+=a*:tcp/5432@db.onlink")).isZero();
@@ -197,12 +241,13 @@ class SetCommandTest {
     }
 
     @Test
-    void lineForOthersHasOnlyTheirAddresses() throws Exception {
+    void lineForOthersHasOnlyTheirNamesAndAddresses() throws Exception {
         Config config = FreshHost.reader().read(List.of("--encrypt=prefer", "--http=192.0.2.1:5115"), environment);
         Rollout rollout = new Rollout(
                 Invocation.parse(
                         root.subcommand("set").orElseThrow(), List.of(), Map.of("SUDO_USER", "admin"), streams),
-                config);
+                config,
+                List.of());
 
         rollout.print(
                 rollout.meshWide(Stream.of(Setting.ENCRYPT, Setting.HTTP, Setting.NODE_NAME)),
@@ -211,12 +256,14 @@ class SetCommandTest {
                 c\t192.0.2.3\tencrypt=prefer\tnames=false
                 d\t192.0.2.4\tencrypt=off
                 e
-                """.lines().map(Answers.OtherHost::parse).toList());
+                """.lines().map(Answers.OtherHost::parse).toList(),
+                List.of());
 
         assertThat(printed())
                 .contains("the version on d lacks", "the settings of e are not known")
-                .endsWith(
-                        "\n    for host in 192.0.2.2; do ssh admin@$host sudo onlink set --brief encrypt=prefer || break; done\n");
+                .contains("for host in -oProxyCommand=192.0.2.2; do")
+                .contains(" admin@${host#*=} sudo onlink set --brief encrypt=prefer || ")
+                .doesNotContain("reboot");
     }
 
     @Test

@@ -102,8 +102,13 @@ public record Invocation(
 
     /** How this user runs the command {@code onlink} on another host. Cloud images refuse a login as root. */
     public String overSsh(String host) {
+        return overSsh("", host);
+    }
+
+    /** The same with options for ssh, each of which ends with a space. */
+    public String overSsh(String options, String host) {
         String user = environment.getOrDefault("SUDO_USER", "root");
-        return "ssh " + Problem.word(user) + "@" + host + (user.equals("root") ? "" : " sudo") + " onlink ";
+        return "ssh " + options + Problem.word(user) + "@" + host + (user.equals("root") ? "" : " sudo") + " onlink ";
     }
 
     public PrintStream out() {

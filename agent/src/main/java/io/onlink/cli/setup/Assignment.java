@@ -11,6 +11,7 @@ import io.onlink.base.inet.ServiceNames;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.status.Problem;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
  *
  * @param operator empty, plus or minus
  */
-record Assignment(Setting setting, String operator, List<String> values) {
+public record Assignment(Setting setting, String operator, List<String> values) {
     private static final Pattern FORM = Pattern.compile("(?:--)?([^=]*?)([+-]?)=(.*)", Pattern.DOTALL);
 
     /** Whether a flag of {@code onlink set} is an assignment. The flags {@code --config} and {@code --run-dir} say where the agent is. */
@@ -32,7 +33,7 @@ record Assignment(Setting setting, String operator, List<String> values) {
                 .isPresent();
     }
 
-    static Assignment parse(String word) throws ExitException {
+    public static Assignment parse(String word) throws ExitException {
         Matcher parts = FORM.matcher(word);
         if (!parts.matches()) {
             throw ExitException.config(
@@ -53,11 +54,33 @@ record Assignment(Setting setting, String operator, List<String> values) {
         return !operator.isEmpty();
     }
 
-    /** The list after this assignment. A value is not added twice, and the removal of a missing value changes nothing. */
-    List<String> applyTo(List<String> present) throws ExitException {
-        if (!isRelative()) {
-            return values;
+    /** Whether these assignments only add and remove values of the setting, and so keep the rest of its list. */
+    static boolean editsList(List<Assignment> all, Setting setting) {
+        List<Assignment> own =
+                all.stream().filter(one -> one.setting == setting).toList();
+        return !own.isEmpty() && own.stream().allMatch(Assignment::isRelative);
+    }
+
+    /** The argument that {@link #parse} reads as this assignment. */
+    String text() {
+        return setting.key() + operator + "=" + String.join(",", values);
+    }
+
+    /** The values that {@code -=} names, and that the list lacks. */
+    List<String> missingIn(List<String> present) throws ExitException {
+        List<String> missing = new ArrayList<>();
+        for (String value : operator.equals("-") ? values : List.<String>of()) {
+            if (new Assignment(setting, operator, List.of(value))
+                    .applyTo(present)
+                    .equals(present)) {
+                missing.add(value);
+            }
         }
+        return missing;
+    }
+
+    /** The list after += or -=. A value is not added twice, and the removal of a missing value changes nothing. */
+    List<String> applyTo(List<String> present) throws ExitException {
         AccessRule.ListParser rules = new AccessRule.ListParser();
         Map<Object, String> list = new LinkedHashMap<>();
         for (String value : present) {

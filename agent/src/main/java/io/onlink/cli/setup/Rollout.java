@@ -10,28 +10,32 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.client.Answers;
 import io.onlink.control.MeshWide;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Prints the shell line that repeats an {@code onlink set} on the other hosts over SSH. No agent may change the settings of
- * another host, so the user runs that line. Of all that the hosts report, only parsed IPv4 addresses get into it.
+ * Prints the shell line that repeats an {@code onlink set} on the other hosts over SSH. No agent may change the
+ * settings of another host, so the user runs that line. Of all that the hosts report, only parsed names and IPv4
+ * addresses get into it.
+ *
+ * @param typed the arguments of {@code onlink set}; none for {@code onlink unset}
  */
-public record Rollout(Invocation call, Config config) {
-
+public record Rollout(Invocation call, Config config, List<Assignment> typed) {
     /** Those of these settings that should be equal on all hosts. An address of this host is not. */
     public List<Setting> meshWide(Stream<Setting> given) {
         boolean ownAddress =
                 config.http().flatMap(Listen::address).filter(Ipv4::isUnicast).isPresent();
         List<Setting> rules = config.sharedRules();
-        // A host that has missed one change of the rules gets all of them.
-        return given.flatMap(setting -> rules.contains(setting) && config.isSet(setting)
+        return given.flatMap(setting -> setting == Setting.SHARED_RULES && sharesAllRules()
                         ? rules.stream().filter(config::isSet)
                         : Stream.of(setting))
                 .distinct()
@@ -41,10 +45,24 @@ public record Rollout(Invocation call, Config config) {
                 .toList();
     }
 
-    /** Prints the line for the hosts that have other values, and a note for those that it cannot cover. */
-    public void print(List<Setting> settings, List<Answers.OtherHost> hosts) throws ExitException {
+    /** Only {@code shared-rules=true} copies the rules of this host, because this host may have missed a change. */
+    private boolean sharesAllRules() {
+        return !config.sharedRules().isEmpty() && typed.stream().anyMatch(one -> one.setting() == Setting.SHARED_RULES);
+    }
+
+    /**
+     * Prints the line for the hosts that have other values, and a note for those that it cannot cover.
+     *
+     * @param peers show which hosts are short-lived, and which version they run
+     */
+    public void print(List<Setting> settings, List<Answers.OtherHost> hosts, List<Advertisement> peers)
+            throws ExitException {
         Map<String, String> own = MeshWide.settings(config);
-        Map<Ipv4, NodeName> differing = new LinkedHashMap<>();
+        boolean editsList = settings.stream().anyMatch(this::isRelative);
+        // The command of version 0.4.0 lacks += and -=.
+        Set<NodeName> tooOld =
+                names(peers, peer -> editsList && peer.run().version().startsWith("0.4."));
+        List<Answers.OtherHost> differing = new ArrayList<>();
         List<NodeName> older = new ArrayList<>();
         List<NodeName> unknown = new ArrayList<>();
         for (Answers.OtherHost host : hosts) {
@@ -55,10 +73,10 @@ public record Rollout(Invocation call, Config config) {
                                     .contains(own.getOrDefault(setting.key(), "")));
             if (host.address().isEmpty()) {
                 unknown.add(host.name());
-            } else if (differs && host.lacksSetCommand()) {
+            } else if (differs && (host.lacksSetCommand() || tooOld.contains(host.name()))) {
                 older.add(host.name());
             } else if (differs) {
-                differing.put(host.address().get(), host.name());
+                differing.add(host);
             }
         }
         if (!older.isEmpty()) {
@@ -72,14 +90,48 @@ public record Rollout(Invocation call, Config config) {
                             + " are not known; when 'onlink members' shows them, run this command again");
         }
         if (!differing.isEmpty()) {
-            call.out()
-                    .println("To do the same on " + Problem.some(List.copyOf(differing.values()))
-                            + ", run this where you can log in to them:");
-            call.out()
-                    .println("    for host in "
-                            + differing.keySet().stream().map(Ipv4::toString).collect(Collectors.joining(" ")) + "; do "
-                            + call.overSsh("$host") + command(settings) + " || break; done");
+            Set<NodeName> shortLived = names(peers, Advertisement::isEphemeral);
+            differing.sort(Comparator.comparing(host -> shortLived.contains(host.name())));
+            List<NodeName> names =
+                    differing.stream().map(Answers.OtherHost::name).toList();
+            List<NodeName> leftOut =
+                    Stream.concat(older.stream(), unknown.stream()).toList();
+            call.out().println("To do the same on " + Problem.some(names) + ", run this where you can log in to them:");
+            call.out().println("    " + line(settings, differing, leftOut, shortLived));
         }
+    }
+
+    private static Set<NodeName> names(List<Advertisement> peers, Predicate<Advertisement> which) {
+        return peers.stream().filter(which).map(Advertisement::name).collect(Collectors.toSet());
+    }
+
+    /**
+     * The line goes on after a failure of ssh itself, which has the status 255. It tries no further host after a
+     * failure of {@code onlink set}, because the change may harm those hosts too. Ctrl-C needs the trap, because ssh
+     * can report it as 255. The subshell keeps the variables and {@code exit} away from the user's shell.
+     */
+    private String line(
+            List<Setting> settings, List<Answers.OtherHost> hosts, List<NodeName> leftOut, Set<NodeName> shortLived)
+            throws ExitException {
+        List<String> words = hosts.stream()
+                .map(host -> Problem.word(host.name() + "=" + host.address().orElseThrow()))
+                .toList();
+        int lasting = (int)
+                hosts.stream().filter(host -> !shortLived.contains(host.name())).count();
+        String batch = "";
+        String options = "-n -oConnectTimeout=20 ";
+        String advice = "";
+        if (lasting < hosts.size()) {
+            batch = "case $host in " + words.get(lasting) + ") batch=-oBatchMode=yes;; esac; ";
+            options += "$batch ";
+            advice = ". To change a host of an autoscaler, change its inviter, and then replace the host.";
+        }
+        String left = leftOut.stream().map(name -> " " + name).collect(Collectors.joining());
+        return "(left=" + (left.isEmpty() ? "" : Problem.word(left)) + (batch.isEmpty() ? "" : " batch=")
+                + " stop=; trap stop=1 INT; for host in " + String.join(" ", words) + "; do " + batch
+                + "[ -z \"$stop\" ] && " + call.overSsh(options, "${host#*=}") + command(settings)
+                + " || { [ $? = 255 ] || stop=1; left=\"$left ${host%=*}\"; }; done;"
+                + " [ -z \"$left\" ] || { echo \"Not changed:$left" + advice + "\" >&2; exit 1; })";
     }
 
     /** Two shells read each word: this host's and the other host's. */
@@ -88,8 +140,22 @@ public record Rollout(Invocation call, Config config) {
                 + (call.has(Options.DRY_RUN) ? " --dry-run" : "")
                 + (call.has(Options.ANYWAY) ? " --force " : " ")
                 + settings.stream()
-                        .map(setting -> Problem.word(Problem.word(
-                                setting.key() + (config.isSet(setting) ? "=" + config.text(setting) : ""))))
+                        .flatMap(this::arguments)
+                        .map(argument -> Problem.word(Problem.word(argument)))
                         .collect(Collectors.joining(" "));
+    }
+
+    /** A whole value gets its main spelling, because older versions do not know all other spellings. */
+    private Stream<String> arguments(Setting setting) {
+        if (isRelative(setting)) {
+            return typed.stream().filter(one -> one.setting() == setting).map(Assignment::text);
+        }
+        return Stream.of(setting.key() + (config.isSet(setting) ? "=" + config.text(setting) : ""));
+    }
+
+    /** Whether the other hosts add or remove values, and keep the rest of their own list. */
+    private boolean isRelative(Setting setting) {
+        boolean copied = setting == Setting.ALLOW && sharesAllRules() && config.isSet(setting);
+        return Assignment.editsList(typed, setting) && !copied;
     }
 }

@@ -50,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@code onlink set} and {@code onlink unset}: check a change of this host's settings, make it, and say what is left to do. */
 public final class SetCommand {
@@ -114,18 +115,21 @@ public final class SetCommand {
     private void resolveAssignments(Present present) throws ConfigException, ExitException {
         for (Assignment one : assignments) {
             String key = one.setting().key();
-            if (!one.isRelative() || changes.containsKey(key)) {
-                changes.put(key, one.applyTo(changes.getOrDefault(key, List.of())));
+            if (!one.isRelative()) {
+                changes.put(key, one.values());
                 continue;
             }
-            Config config = present.read();
-            List<String> before = List.of(config.text(one.setting()).split(",", -1));
-            List<String> after = one.applyTo(before);
-            if (one.setting() == Setting.ALLOW && one.operator().equals("-") && after.equals(before)) {
-                out.println("note: no rule was removed, because none is written like that; the rules are "
-                        + config.text(Setting.ALLOW));
+            List<String> before = changes.get(key);
+            boolean isSet = before != null || present.read().isSet(one.setting());
+            if (before == null) {
+                before = List.of(present.read().text(one.setting()).split(",", -1));
             }
-            if (config.isSet(one.setting()) || !after.equals(before)) {
+            List<String> after = one.applyTo(before);
+            for (String value : one.missingIn(before)) {
+                out.println("note: " + key + " has no " + Problem.printable(value)
+                        + ", so it was not removed; 'onlink config " + key + "' prints the list");
+            }
+            if (isSet || !after.equals(before)) {
                 changes.put(key, after);
             }
         }
@@ -227,6 +231,9 @@ public final class SetCommand {
     private void apply(SettingsEdit edit, Config before, Config after, SettingsInUse inUse) throws ExitException {
         SettingsAdvice.likelyMistakes(before, after).forEach(text -> out.println("warning: " + text));
         List<Problem> warnings = check(before, after, inUse.service());
+        if (changes.containsKey(Setting.ALLOW.key()) && !Assignment.editsList(assignments, Setting.ALLOW)) {
+            DroppedRules.confirm(call, before, after);
+        }
         outcome.changed();
         outcome.put(
                 "changes",
@@ -362,15 +369,16 @@ public final class SetCommand {
                             ? "invite the hosts that have not joined yet again"
                             : "replace them with a new one from 'onlink invite'"));
         }
-        Rollout rollout = new Rollout(call, after);
-        List<Setting> meshWide =
-                rollout.meshWide(changes.keySet().stream().flatMap(key -> Setting.ofKey(key).stream()));
+        Rollout rollout = new Rollout(call, after, assignments);
+        List<Setting> meshWide = rollout.meshWide(Stream.concat(
+                assignments.stream().map(Assignment::setting),
+                changes.keySet().stream().flatMap(key -> Setting.ofKey(key).stream())));
         if (meshWide.isEmpty()) {
             return;
         }
         Optional<List<Answers.OtherHost>> others = askOthers(after);
         if (others.isPresent()) {
-            rollout.print(meshWide, others.get());
+            rollout.print(meshWide, others.get(), PeerCacheFile.read(after.stateDir()));
         } else {
             out.println(
                     "note: the other hosts need the same change; when this host is in the mesh, run this command again");

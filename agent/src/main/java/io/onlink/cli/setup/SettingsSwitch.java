@@ -94,6 +94,8 @@ final class SettingsSwitch {
             restarted = restart(before, after);
             if (restarted) {
                 await(after, stage.equals(Optional.of(Progress.Stage.CONNECTED)));
+            } else if (stage.isPresent()) {
+                throw ExitException.unavailable("the agent was running, but its restart has failed");
             } else {
                 out.println("no agent runs; the change takes effect at its next start");
             }

@@ -7,7 +7,6 @@ import io.onlink.core.state.StateDirectory;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 

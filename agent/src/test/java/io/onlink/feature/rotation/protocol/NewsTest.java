@@ -165,7 +165,8 @@ class NewsTest {
         mesh.run(Duration.ofSeconds(5));
         removeDeadHost();
         mesh.drops = frame -> {
-            if (mesh.hosts.stream().filter(host -> !host.running).count() < 12 && !frame.to().equals(first)) {
+            if (mesh.hosts.stream().filter(host -> !host.running).count() < 12
+                    && !frame.to().equals(first)) {
                 frame.to().running = false;
             }
             return false;

@@ -1,0 +1,53 @@
+package io.onlink.cli.setup;
+
+import io.onlink.base.config.AccessRule;
+import io.onlink.base.config.Config;
+import io.onlink.base.error.ExitException;
+import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Options;
+import io.onlink.cli.call.Questions;
+import io.onlink.cli.call.Streams;
+import io.onlink.core.status.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Warns of the access rules that {@code allow=} or {@code unset allow} drops, because {@code allow+=} may be meant. */
+final class DroppedRules {
+    private DroppedRules() {}
+
+    /** Lists the rules, and prints the command that restores them. Throws if the user at a terminal declines. */
+    static void confirm(Invocation call, Config before, Config after) throws ExitException {
+        List<String> dropped = onlyIn(before, after);
+        if (dropped.isEmpty()) {
+            return;
+        }
+        boolean dryRun = call.has(Options.DRY_RUN);
+        call.out()
+                .println("warning: " + before.nodeName() + (dryRun ? " would lose" : " loses")
+                        + " these rules; allow+= adds a rule and keeps the others:");
+        dropped.forEach(rule -> call.out().println("  " + rule));
+        if (dryRun) {
+            return;
+        }
+        boolean asks = call.streams().terminal() && Streams.isTerminal(0) && !call.has(Options.ANYWAY);
+        if (asks && !Questions.atTerminal(call.streams(), false).confirm("Drop these rules?")) {
+            throw new ExitException(1, "nothing was changed on " + before.nodeName());
+        }
+        List<String> words = new ArrayList<>(call.flags());
+        List<String> added = onlyIn(after, before);
+        if (!added.isEmpty()) {
+            words.add("allow-=" + String.join(",", added));
+        }
+        words.add("allow+=" + String.join(",", dropped));
+        call.out()
+                .println("To restore the old rules, run on " + before.nodeName() + ": onlink set "
+                        + words.stream().map(Problem::word).collect(Collectors.joining(" ")));
+    }
+
+    private static List<String> onlyIn(Config one, Config other) {
+        List<AccessRule> rules = new ArrayList<>(one.allow());
+        rules.removeAll(other.allow());
+        return rules.stream().map(AccessRule::toString).toList();
+    }
+}
