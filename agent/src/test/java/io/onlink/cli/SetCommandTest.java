@@ -143,6 +143,7 @@ class SetCommandTest {
             set allow=a:tcp/80,a:udp/53 | allow-=a:udp/53 'allow+=*:icmp,a:tcp/22'
             set --allow=a:tcp/80        | 'allow+=*:icmp,a:tcp/22'
             set allow=none              | 'allow+=*:icmp,a:tcp/22,a:tcp/80'
+            unset allow access          | access=count 'allow+=*:icmp,a:tcp/22,a:tcp/80'
             unset allow                 | 'allow+=*:icmp,a:tcp/22,a:tcp/80'
             """, quoteCharacter = '"')
     void droppedRulesAreListedWithTheWayBack(String line, String undo) throws IOException {
@@ -156,6 +157,19 @@ class SetCommandTest {
         assertThat(run("set " + undo.replace("'", ""))).isZero();
         assertThat(forScript("config allow").substring(2).split("[,\\s]+", -1))
                 .containsExactlyInAnyOrder("*:icmp", "a:tcp/22", "a:tcp/80");
+    }
+
+    @Test
+    void wayBackEnforcesTheRulesAgain() throws IOException {
+        String rules = "access: enforce\nallow: a:icmp\n";
+        Files.writeString(file, TEXT + rules);
+
+        assertThat(run("unset access allow")).isZero();
+        assertThat(run(printed().replaceFirst("(?s).*run on a: onlink ([^\n]*).*", "$1")))
+                .as(printed())
+                .isZero();
+
+        assertThat(file).hasContent(TEXT + rules);
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
@@ -35,6 +36,11 @@ final class DroppedRules {
             throw new ExitException(1, "nothing was changed on " + before.nodeName());
         }
         List<String> words = new ArrayList<>(call.flags());
+        if (before.access() != after.access()) {
+            // Without --force, the way to enforce leads through count.
+            words.addAll(before.access() == Config.AccessMode.ENFORCE ? List.of("--force") : List.of());
+            words.add("access=" + before.text(Setting.ACCESS));
+        }
         List<String> added = onlyIn(after, before);
         if (!added.isEmpty()) {
             words.add("allow-=" + String.join(",", added));

@@ -142,6 +142,10 @@ final class ModelHost implements KeyStore, Recipient.Listener {
 
     /** Returns whether this host and {@code other} each have the gossip key with which the other one encrypts. */
     boolean understands(ModelHost other) {
+        // The shortcut saves much time in a mesh of a thousand hosts.
+        if (stored.equals(StoredKeys.NONE) && other.stored.equals(StoredKeys.NONE) && file.equals(other.file)) {
+            return true;
+        }
         return keyring().keys().contains(other.keyring().keys().get(0))
                 && other.keyring().keys().contains(keyring().keys().get(0));
     }
@@ -172,7 +176,8 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         }
     }
 
-    private void spread() {
+    /** Does what the agent does after each update of its routes. */
+    void spread() {
         if (running && !silentAboutNews) {
             coordinator.spread(alive);
         }

@@ -28,7 +28,7 @@ final class ModelMesh {
     double loss;
 
     /** Without this flag, a host's view changes only when the test calls {@link ModelHost#look}. */
-    boolean gossips = true;
+    private final boolean gossips;
 
     Predicate<Frame> drops = frame -> false;
 
@@ -46,6 +46,11 @@ final class ModelMesh {
     record Frame(ModelHost from, ModelHost to, FrameType type, byte[] payload) {}
 
     ModelMesh(long seed, int size, Optional<Authority> authority) {
+        this(seed, size, authority, true);
+    }
+
+    ModelMesh(long seed, int size, Optional<Authority> authority, boolean gossips) {
+        this.gossips = gossips;
         this.random = new SplittableRandom(seed);
         this.firstKey = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(random))));
         this.authority = authority;

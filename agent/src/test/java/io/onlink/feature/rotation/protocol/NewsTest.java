@@ -31,9 +31,14 @@ class NewsTest {
 
     /** Creates a mesh in which one host has died, and the first host is cut off from all others. */
     private void split(long seed, int size) {
-        mesh = new ModelMesh(seed, size, Optional.empty());
+        split(new ModelMesh(seed, size, Optional.empty()));
+    }
+
+    private void split(ModelMesh whole) {
+        mesh = whole;
         first = mesh.hosts.get(0);
-        dead = mesh.hosts.get(1 + mesh.random.nextInt(size - 1));
+        first.look();
+        dead = mesh.hosts.get(1 + mesh.random.nextInt(mesh.hosts.size() - 1));
         dead.running = false;
         first.side = 1;
     }
@@ -60,7 +65,7 @@ class NewsTest {
 
     private void assertSilence() {
         mesh.wire.clear();
-        mesh.hosts.forEach(ModelHost::look);
+        mesh.hosts.forEach(ModelHost::spread);
         mesh.run(Duration.ofMinutes(2));
         assertThat(mesh.wire.size()).as("frames of the idle mesh").isZero();
     }
@@ -80,8 +85,7 @@ class NewsTest {
 
     /** The seed selects the size of the side that has the removal, and whether a fifth of the frames is lost. */
     private void removalReachesAll(long seed, int size) {
-        split(seed, size);
-        mesh.gossips = false;
+        split(new ModelMesh(seed, size, Optional.empty(), false));
         double share = List.of(0.0, 0.03, 0.5).get((int) (seed % 3));
         mesh.hosts.stream().filter(host -> mesh.random.nextDouble() < share).forEach(host -> host.side = 1);
         mesh.hosts.forEach(ModelHost::look);
@@ -217,9 +221,14 @@ class NewsTest {
 
     @Test
     void moreRemovalsThanAHostKeepsDoNotCircle() {
-        mesh = new ModelMesh(1, 6, Optional.empty());
-        mesh.hosts.subList(0, 3).forEach(host -> store(host, 0, Exclusions.MAX_REMOVALS));
-        mesh.hosts.subList(3, 6).forEach(host -> store(host, 1000, 1000 + Exclusions.MAX_REMOVALS));
+        mesh = new ModelMesh(1, 8, Optional.empty());
+        for (int i = 0; i < mesh.hosts.size(); i++) {
+            store(mesh.hosts.get(i), 1000 * i, 1000 * i + 100);
+        }
+        mesh.drops = frame -> {
+            assertThat(mesh.wire.size()).as("frames").isLessThan(5000);
+            return false;
+        };
 
         mesh.run(Duration.ofSeconds(10));
 
