@@ -27,6 +27,9 @@ final class ModelMesh {
     /** The share of frames that are lost. */
     double loss;
 
+    /** Without this flag, a host's view changes only when the test calls {@link ModelHost#look}. */
+    private final boolean gossips;
+
     Predicate<Frame> drops = frame -> false;
 
     /** Runs whenever a host has stored keys. */
@@ -43,6 +46,11 @@ final class ModelMesh {
     record Frame(ModelHost from, ModelHost to, FrameType type, byte[] payload) {}
 
     ModelMesh(long seed, int size, Optional<Authority> authority) {
+        this(seed, size, authority, true);
+    }
+
+    ModelMesh(long seed, int size, Optional<Authority> authority, boolean gossips) {
+        this.gossips = gossips;
         this.random = new SplittableRandom(seed);
         this.firstKey = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(random))));
         this.authority = authority;
@@ -60,8 +68,19 @@ final class ModelMesh {
         return host;
     }
 
+    /** Starts a host that has the name and the address of {@code old}, and a new node key. */
+    ModelHost replace(ModelHost old) {
+        int number = hosts.indexOf(old);
+        ModelHost host = new ModelHost(this, number, firstKey);
+        hosts.set(number, host);
+        host.start();
+        return host;
+    }
+
     private void gossip() {
-        hosts.forEach(ModelHost::look);
+        if (gossips) {
+            hosts.forEach(ModelHost::look);
+        }
         after(Duration.ofSeconds(2), this::gossip);
     }
 
