@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.InputText;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.error.Suggestions;
 import io.onlink.base.log.Journal;
 import io.onlink.cli.call.Command;
@@ -48,6 +49,9 @@ public final class OnlinkCommand {
         } catch (ExitException e) {
             error(e.text());
             return e.status();
+        } catch (NoAnswerException e) {
+            error(e.text() + ", so this command is incomplete; repeat it when that program answers");
+            return ExitException.UNAVAILABLE;
         }
     }
 

@@ -4,6 +4,7 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Outcome;
@@ -93,7 +94,7 @@ public final class ReportCommand {
                     call.flags(),
                     call.environment(),
                     new Streams(InputStream.nullInputStream(), to, to, false)));
-        } catch (ConfigException | ExitException e) {
+        } catch (ConfigException | ExitException | NoAnswerException e) {
             to.println(e.getMessage());
         }
         return bytes.toString(StandardCharsets.UTF_8);

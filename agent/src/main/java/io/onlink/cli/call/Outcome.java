@@ -2,6 +2,7 @@ package io.onlink.cli.call;
 
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.http.Json;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -30,8 +31,8 @@ public final class Outcome {
         } catch (ConfigException e) {
             put("error", e.problems().stream().map(Object::toString).collect(Collectors.joining("\n")));
             throw e;
-        } catch (ExitException e) {
-            put("error", e.text());
+        } catch (ExitException | NoAnswerException e) {
+            put("error", String.valueOf(e.getMessage()));
             throw e;
         } finally {
             call.out().println(Json.text(fields));

@@ -462,12 +462,13 @@ public final class DoctorChecks {
         if (config.dns() && ResolverService.runs()) {
             checked.add("lookups");
             Lookups.problem(config).ifPresent(problems::add);
-            Containers.missingResolver().ifPresent(problems::add);
+            Runtimes.check(Containers::missingResolver).ifPresent(problems::add);
         }
         if (isService(config)) {
-            Runtimes.missingNetwork().or(Containers::strictFilter).ifPresent(problems::add);
+            Runtimes.check(() -> Runtimes.missingNetwork().or(Containers::strictFilter))
+                    .ifPresent(problems::add);
         }
-        Runtimes.rangeProblem(config).ifPresent(problems::add);
+        Runtimes.check(() -> Runtimes.rangeProblem(config)).ifPresent(problems::add);
         if (config.access() == Config.AccessMode.ENFORCE && isService(config)) {
             Service.accessProblem().ifPresent(problems::add);
         }

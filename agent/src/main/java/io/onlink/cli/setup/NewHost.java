@@ -6,6 +6,7 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Outcome;
@@ -181,7 +182,7 @@ final class NewHost {
                 && config.cni().isEmpty()) {
             connectRuntime(agent);
             if (config.dns()) {
-                Containers.missingResolver().ifPresent(note -> out.println("note: " + note));
+                Runtimes.check(Containers::missingResolver).ifPresent(note -> out.println("note: " + note));
             }
         }
     }
@@ -209,14 +210,17 @@ final class NewHost {
     /** Connects Docker or Podman to the mesh. A failure is only a warning, because the mesh works anyway. */
     private void connectRuntime(AgentLocation agent) {
         var runtime = Runtimes.find().orElse(null);
-        if (runtime == null || Runtimes.isConnected(runtime)) {
+        if (runtime == null) {
             return;
         }
         try {
-            out.println(Runtimes.connect(runtime, AgentClient.at(agent).network(runtime), agent));
-            outcome.changed();
-        } catch (ExitException e) {
-            out.println("warning: " + e.text() + "; to try again: onlink network " + runtime.label() + " --apply");
+            if (!Runtimes.isConnected(runtime)) {
+                out.println(Runtimes.connect(runtime, AgentClient.at(agent).network(runtime), agent));
+                outcome.changed();
+            }
+        } catch (ExitException | NoAnswerException e) {
+            out.println(
+                    "warning: " + e.getMessage() + "; to try again: onlink network " + runtime.label() + " --apply");
         }
     }
 }

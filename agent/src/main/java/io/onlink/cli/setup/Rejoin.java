@@ -6,6 +6,7 @@ import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.admin.Invitation;
@@ -102,7 +103,7 @@ final class Rejoin {
         } else if (former || (contact != AgentClient.Contact.CONNECTED && !isOwnInvitation())) {
             try {
                 repair(former, contact == AgentClient.Contact.OUT);
-            } catch (ConfigException | ExitException e) {
+            } catch (ConfigException | ExitException | NoAnswerException e) {
                 if (stopped) {
                     var unused = Programs.run("systemctl", "start", Service.NAME);
                 }

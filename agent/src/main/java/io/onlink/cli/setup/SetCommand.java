@@ -255,7 +255,7 @@ public final class SetCommand {
             AgentCommands.updatePodman(AgentClient.at(after.location()), out);
         }
         SettingsAdvice.containers(network, after).ifPresent(out::println);
-        Runtimes.rangeProblem(after).ifPresent(problem -> out.println("note: " + problem));
+        Runtimes.check(() -> Runtimes.rangeProblem(after)).ifPresent(problem -> out.println("note: " + problem));
         AgentClient.at(after.location()).problems().stream()
                 .filter(problem -> problem.code() == Code.GRANT
                         || (!problem.isNote()

@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.query.AgentWait;
 import io.onlink.cli.query.DoctorChecks;
@@ -97,13 +98,13 @@ final class SettingsSwitch {
             } else {
                 out.println("no agent runs; the change takes effect at its next start");
             }
-        } catch (ExitException e) {
+        } catch (ExitException | NoAnswerException e) {
             if (restarted
                     && (insists || !wasReady)
                     && AgentClient.at(after.location()).isRunning()) {
-                throw ExitException.unavailable(e.text() + "\nThe new settings stay.");
+                throw ExitException.unavailable(e.getMessage() + "\nThe new settings stay.");
             }
-            throw ExitException.unavailable(e.text() + "\n" + restore(edit));
+            throw ExitException.unavailable(e.getMessage() + "\n" + restore(edit));
         }
         if (!both.equals(Openings.of(after))) {
             open(Openings.of(after));
@@ -130,8 +131,8 @@ final class SettingsSwitch {
                 await(before, false);
             }
             return "The old settings are restored" + (runs ? "." : "; start the agent again.");
-        } catch (ExitException e) {
-            return "The return to the old settings has failed too: " + e.text();
+        } catch (ExitException | NoAnswerException e) {
+            return "The return to the old settings has failed too: " + e.getMessage();
         }
     }
 

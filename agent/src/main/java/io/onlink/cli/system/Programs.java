@@ -1,18 +1,27 @@
 package io.onlink.cli.system;
 
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * Runs other programs of this host, with empty standard input and with English output. Arguments are passed as a list
  * and not through a shell, so that no value can inject a command.
+ *
+ * <p>A program that misses its deadline is killed with its children, and the call throws {@link NoAnswerException}.
  */
 public final class Programs {
     /** A shell returns this exit status for a command that does not exist. */
@@ -21,6 +30,14 @@ public final class Programs {
     /** The search path is $PATH plus the standard system directories, because cloud-init and cron omit some. */
     private static final String PATH =
             System.getenv().getOrDefault("PATH", "/usr/local/bin") + ":/usr/sbin:/usr/bin:/sbin:/bin";
+
+    private static final Duration QUESTION = Duration.ofMinutes(1);
+
+    /** A script or a job of systemd gets this long. The start of a unit can wait two minutes for the network alone. */
+    private static final Duration CHANGE = Duration.ofMinutes(5);
+
+    /** After this time, standard error tells for what the command waits. */
+    private static final Duration NOTICE = Duration.ofSeconds(10);
 
     private Programs() {}
 
@@ -85,18 +102,65 @@ public final class Programs {
         return builder;
     }
 
+    /** Returns the standard output of a program, whatever its exit status is. Its errors go to those of this process. */
+    public static byte[] output(List<String> command, Duration deadline) throws IOException {
+        return await(start(command), command, deadline, notice -> {});
+    }
+
+    /** Runs a program, and waits for its end until the deadline of its kind. */
     public static Result run(String... command) {
+        return run(List.of(command), deadline(command), System.err::println);
+    }
+
+    static Duration deadline(String... command) {
+        String changes = "(?s)(/bin/sh|systemctl (start|stop|restart|try-restart|enable|disable|daemon-reload)) .*";
+        return (String.join(" ", command) + " ").matches(changes) ? CHANGE : QUESTION;
+    }
+
+    static Result run(List<String> command, Duration deadline, Consumer<String> notices) {
         try {
-            Process process =
-                    builder(List.of(command)).redirectErrorStream(true).start();
+            Process process = builder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return new Result(process.waitFor(), output.strip());
+            String output = new String(await(process, command, deadline, notices), StandardCharsets.UTF_8);
+            return new Result(process.exitValue(), output.strip());
         } catch (IOException e) {
             return new Result(NOT_FOUND, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Reads only the bytes that have arrived, because a child of the program can keep the pipe open for good. */
+    private static byte[] await(Process process, List<String> command, Duration deadline, Consumer<String> notices)
+            throws IOException {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        long start = System.nanoTime();
+        boolean told = false;
+        try (InputStream pipe = process.getInputStream()) {
+            while (true) {
+                boolean ended = process.waitFor(pipe.available() > 0 ? 0 : 50, TimeUnit.MILLISECONDS);
+                output.write(pipe.readNBytes(pipe.available()));
+                long waited = System.nanoTime() - start;
+                if (ended) {
+                    return output.toByteArray();
+                } else if (waited > deadline.toNanos()) {
+                    // A script dies before its children, so that it does not go on with its next line.
+                    Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                            .toList()
+                            .forEach(ProcessHandle::destroyForcibly);
+                    throw new NoAnswerException(name(command), deadline);
+                } else if (!told && waited > Math.min(NOTICE.toNanos(), deadline.toNanos() / 2)) {
+                    told = true;
+                    notices.accept("waiting up to " + deadline.toSeconds() + " s for " + name(command));
+                }
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Result(NOT_FOUND, "interrupted");
+            throw new InterruptedIOException("interrupted");
         }
+    }
+
+    /** Returns the first words of a command. A script is named by its last line, which does the work. */
+    private static String name(List<String> command) {
+        String text = String.join(" ", command).replaceFirst("(?s)^/bin/sh -c (.*\\n)?", "");
+        return "'" + (text.length() > 80 ? text.substring(0, 80) + "..." : text) + "'";
     }
 }

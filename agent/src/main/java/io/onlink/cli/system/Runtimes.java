@@ -3,6 +3,7 @@ package io.onlink.cli.system;
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.ContainerRuntime;
@@ -17,6 +18,20 @@ import java.util.stream.Stream;
  */
 public final class Runtimes {
     private Runtimes() {}
+
+    /** A check that asks a runtime, and on which no change depends. */
+    public interface Check {
+        Optional<Problem> problem() throws ExitException;
+    }
+
+    /** Returns what the check finds, or a note if the runtime does not answer. */
+    public static Optional<Problem> check(Check check) throws ExitException {
+        try {
+            return check.problem();
+        } catch (NoAnswerException e) {
+            return Optional.of(Code.UNJUDGED.note("a check of the containers is missing, because " + e.text()));
+        }
+    }
 
     /** The runtime that this host uses. Docker counts if it runs, and Podman if it is installed. */
     public static Optional<ContainerRuntime> find() {
