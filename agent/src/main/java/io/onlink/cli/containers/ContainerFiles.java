@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * This record has the lines that follow from the containers of one runtime. It does no input or output. Each line has
@@ -184,9 +185,30 @@ record ContainerFiles(List<String> names, List<String> services, List<String> sh
                 left.isEmpty() ? List.of() : shared);
     }
 
-    /** The process ID is the third word in both kinds of line. */
+    /** Returns the lines of both. */
+    ContainerFiles and(ContainerFiles other) {
+        return new ContainerFiles(both(names, other.names), both(services, other.services), both(shared, other.shared));
+    }
+
+    private static List<String> both(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
+    }
+
+    /** Returns the IDs of the processes that have a line. */
+    List<Long> processes() {
+        return both(names, services).stream()
+                .flatMap(ContainerFiles::process)
+                .distinct()
+                .toList();
+    }
+
     private static boolean hasProcess(String line, LongPredicate runs) {
+        return process(line).anyMatch(runs::test);
+    }
+
+    /** The process ID is the third word in both kinds of line. */
+    private static Stream<Long> process(String line) {
         String[] words = line.replace("#", "").split(" ", -1);
-        return words.length > 2 && words[2].matches("[0-9]{1,9}") && runs.test(Long.parseLong(words[2]));
+        return words.length > 2 && words[2].matches("[0-9]{1,9}") ? Stream.of(Long.valueOf(words[2])) : Stream.empty();
     }
 }

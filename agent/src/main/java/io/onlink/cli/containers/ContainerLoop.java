@@ -2,16 +2,19 @@ package io.onlink.cli.containers;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.thread.Job;
 import io.onlink.base.thread.Worker;
 import io.onlink.cli.system.HostFiles;
-import io.onlink.cli.system.ResolverService;
-import io.onlink.feature.names.ResolverFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
@@ -21,6 +24,9 @@ import java.util.stream.Collectors;
  * <p>It works like the agent's route loop. A pass reads all containers, computes the {@link ContainerFiles}, and writes
  * those that differ. An event only asks for a pass, and so does a slow timer. So a lost event only delays a change, and
  * the loop needs no time of day.
+ *
+ * <p>Writing has a thread of its own, which never waits for the runtime. It takes the last {@link LastAnswers}, and leaves
+ * out the processes that have ended.
  */
 final class ContainerLoop {
     private static final Duration RESYNC = Duration.ofMinutes(1);
@@ -32,29 +38,61 @@ final class ContainerLoop {
     private static final Duration SLOW_RETRY = Duration.ofSeconds(10);
 
     private final ContainerSource source;
-    private final String domain;
+    private final Place place;
+    private final Duration late;
     private final Runnable beforeRead;
-    private final Runnable onNewServices;
     private final Job job;
+    private final Job writer;
     private final Worker events;
+    private final LastAnswers answers;
     private final AtomicBoolean following = new AtomicBoolean();
+    private final Set<String> errors = ConcurrentHashMap.newKeySet();
     private Object fingerprint = "";
-    private String lastError = "";
 
-    /** {@code beforeRead} runs in each pass that asks the runtime. {@code domain} is that of this host. */
-    ContainerLoop(ContainerSource source, String domain, Runnable beforeRead, Runnable onNewServices) {
+    /** The lines from before the start of this process. They stand in for the answers that are still missing. */
+    private ContainerFiles inherited;
+
+    /** Since when the runtime has let no pass come to its end, by {@link System#nanoTime}. */
+    private volatile OptionalLong askedAt = OptionalLong.empty();
+
+    private volatile boolean wasRead;
+    private volatile boolean available = true;
+    private volatile boolean stopping;
+    private volatile List<Long> processes;
+    private volatile List<String> reported = List.of();
+
+    /**
+     * Where the files go, and who learns of a change. The callbacks must return at once.
+     *
+     * @param domain that of this host
+     */
+    record Place(Path directory, String domain, Runnable onNewServices, Runnable onNewNames) {}
+
+    /** {@code beforeRead} runs in each pass that asks the runtime. The status names a question after {@code late}. */
+    ContainerLoop(ContainerSource source, Place place, Duration late, Runnable beforeRead) throws IOException {
         this.source = source;
-        this.domain = domain;
+        this.place = place;
+        this.late = late;
         this.beforeRead = beforeRead;
-        this.onNewServices = onNewServices;
         this.job = new Job(source.name(), this::pass);
+        this.writer = new Job(source.name() + "-files", this::write);
         this.events = new Worker(source.name() + "-events", 2);
+        this.answers = new LastAnswers(() -> writer.runWithin(Duration.ZERO), this::failed);
+        this.inherited = new ContainerFiles(lines(names()), lines(file(".services")), lines(file(".shared")));
+        this.processes = inherited.processes();
     }
 
-    /** Asks for a pass on the first call, and whenever the runtime has started or stopped. For one thread. */
+    /**
+     * Asks for a pass on the first call, and whenever the runtime has started or stopped. It also notices what a frozen
+     * runtime does not tell: an ended process, and a missing answer. One thread calls it every few seconds.
+     */
     void check() {
         Object now = source.fingerprint();
-        if (!now.equals(fingerprint)) {
+        boolean ended = !processes.stream().allMatch(ContainerLoop::runs);
+        if (ended || !unanswered().equals(reported)) {
+            writer.runWithin(Duration.ZERO);
+        }
+        if (ended || !now.equals(fingerprint)) {
             fingerprint = now;
             trigger();
         }
@@ -65,35 +103,41 @@ final class ContainerLoop {
         job.runWithin(Duration.ZERO);
     }
 
+    /** Ends all passes and writes. */
+    void close() {
+        job.close();
+        writer.close();
+    }
+
     private void pass() {
         job.runWithin(RESYNC);
+        askedAt = OptionalLong.of(askedAt.orElse(System.nanoTime()));
         try {
-            if (source.isAvailable()) {
+            available = source.isAvailable();
+            if (available) {
                 follow();
                 beforeRead.run();
-                write(ContainerFiles.of(source.read(), domain));
-            } else if (keepRunning(!source.keepsContainers())) {
+                source.read(answers);
+                wasRead = true;
+            } else if (!processes.isEmpty()) {
                 job.runWithin(RETRY);
             }
-            lastError = "";
+            stopping = !available && !source.keepsContainers();
+            askedAt = OptionalLong.empty();
         } catch (IOException e) {
             failed(IoErrors.text(e));
-        } catch (ExitException e) {
+        } catch (NoAnswerException e) {
             failed(e.text());
         }
+        writer.runWithin(Duration.ZERO);
     }
 
     private void failed(String error) {
-        if (!error.equals(lastError)) {
+        boolean isNew = errors.add(error);
+        if (isNew) {
             System.err.println("onlink: cannot follow the containers of " + source.name() + "; trying again: " + error);
         }
-        job.runWithin(error.equals(lastError) ? SLOW_RETRY : RETRY);
-        lastError = error;
-        try {
-            var unused = keepRunning(false);
-        } catch (IOException | ExitException e) {
-            // The next pass tries again.
-        }
+        job.runWithin(isNew ? RETRY : SLOW_RETRY);
     }
 
     private void follow() {
@@ -102,7 +146,7 @@ final class ContainerLoop {
                 long start = System.nanoTime();
                 try {
                     source.followEvents(this::trigger);
-                } catch (IOException e) {
+                } catch (IOException | NoAnswerException e) {
                     // The next pass subscribes again, and reports the error if it cannot read the containers either.
                 }
                 following.set(false);
@@ -118,27 +162,50 @@ final class ContainerLoop {
         }
     }
 
-    /** Deletes the lines of the containers whose processes have ended. Returns whether any line is left. */
-    private boolean keepRunning(boolean stopping) throws IOException, ExitException {
-        ContainerFiles left = new ContainerFiles(lines(names()), lines(file(".services")), lines(file(".shared")))
-                .ofRunning(pid -> Files.exists(Path.of("/proc", Long.toString(pid))), stopping);
-        write(left);
-        return !left.names().isEmpty() || !left.services().isEmpty();
+    private static boolean runs(long pid) {
+        return new File("/proc/" + pid).exists();
     }
 
-    private void write(ContainerFiles files) throws IOException, ExitException {
-        if (update(file(".services"), files.services())) {
-            onNewServices.run();
-        }
-        var unusedChanged = update(file(".shared"), files.shared());
-        if (update(names(), files.names())) {
-            var unusedRuns = ResolverService.signal();
+    /** Returns the IDs whose answers are late. {@link LastAnswers#LIST} stands for the whole runtime. */
+    private List<String> unanswered() {
+        List<String> ids = available ? answers.unanswered(late) : List.of();
+        boolean stuck = askedAt.stream().anyMatch(since -> System.nanoTime() - since >= late.toNanos());
+        return ids.isEmpty() && stuck ? List.of(LastAnswers.LIST) : ids;
+    }
+
+    private void write() {
+        boolean complete = wasRead
+                && askedAt.isEmpty()
+                && answers.unanswered(Duration.ZERO).isEmpty();
+        List<Container> running = answers.running(ContainerLoop::runs);
+        inherited = inherited.ofRunning(
+                pid -> !complete && runs(pid) && running.stream().noneMatch(one -> one.pid() == pid), false);
+        ContainerFiles files = ContainerFiles.of(running, place.domain()).and(inherited);
+        files = stopping ? files.ofRunning(pid -> true, true) : files;
+        processes = files.processes();
+        reported = unanswered();
+        try {
+            if (update(file(".services"), files.services())) {
+                place.onNewServices().run();
+            }
+            if (update(names(), files.names())) {
+                place.onNewNames().run();
+            }
+            var unusedShared = update(file(".shared"), files.shared());
+            var unusedLate = update(file(".unanswered"), reported);
+            if (complete) {
+                errors.clear();
+            }
+        } catch (IOException e) {
+            failed(IoErrors.text(e));
+        } catch (ExitException e) {
+            failed(e.text());
         }
     }
 
-    private static boolean update(Path file, List<String> lines) throws IOException, ExitException {
+    private boolean update(Path file, List<String> lines) throws IOException, ExitException {
         // The directory is gone if the user has just turned DNS off.
-        if (lines(file).equals(lines) || !Files.isDirectory(ResolverFiles.DIRECTORY)) {
+        if (lines(file).equals(lines) || !Files.isDirectory(place.directory())) {
             return false;
         }
         HostFiles.writePublic(file, lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
@@ -150,10 +217,10 @@ final class ContainerLoop {
     }
 
     private Path names() {
-        return ResolverFiles.DIRECTORY.resolve("names").resolve(source.name());
+        return place.directory().resolve("names").resolve(source.name());
     }
 
     private Path file(String ending) {
-        return ResolverFiles.DIRECTORY.resolve(source.name() + ending);
+        return place.directory().resolve(source.name() + ending);
     }
 }

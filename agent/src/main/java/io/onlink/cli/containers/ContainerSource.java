@@ -1,10 +1,13 @@
 package io.onlink.cli.containers;
 
 import java.io.IOException;
-import java.util.List;
+import java.time.Duration;
 
 /** A {@link ContainerLoop} gets the containers of Docker or of Podman through this interface. */
 interface ContainerSource {
+    /** A question to a runtime fails after this time, and a later pass repeats it. */
+    Duration DEADLINE = Duration.ofSeconds(30);
+
     /** Returns "docker" or "podman". */
     String name();
 
@@ -20,8 +23,11 @@ interface ContainerSource {
     /** Returns whether the containers go on while the runtime is not available. */
     boolean keepsContainers();
 
-    /** Returns the containers that have not ended. It may leave out those that have nothing to do with the mesh. */
-    List<Container> read() throws IOException;
+    /**
+     * Asks for the containers that have not ended. It may leave out those that have nothing to do with the mesh. The
+     * method does not wait for the answer about a busy container.
+     */
+    void read(LastAnswers answers) throws IOException;
 
     /**
      * Runs {@code trigger} after each event that may matter, and returns when the runtime ends the events.

@@ -4,10 +4,12 @@ import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.thread.Job;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.query.RootFiles;
 import io.onlink.cli.system.HostFiles;
+import io.onlink.cli.system.ResolverService;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.RootRequest;
 import io.onlink.host.preflight.EarlyWorkloads;
@@ -33,16 +35,20 @@ import org.jspecify.annotations.Nullable;
  * its own, so that a frozen agent or runtime delays nothing else.
  */
 public final class ContainersDaemon {
-    /** The daemon looks this often, in milliseconds, whether a runtime or the agent has started. */
+    /** The daemon looks this often, in milliseconds, for a started runtime or agent, and for an ended container. */
     private static final long CHECK_MILLIS = 3000;
 
     /** Podman writes several pages for one change. */
     private static final Duration GATHER = Duration.ofMillis(20);
 
+    /** The status names a runtime that has left a question open for this time. */
+    private static final Duration LATE = Duration.ofSeconds(10);
+
     private final Path runDir = Path.of(Setting.RUN_DIR.defaultText());
     private final AgentClient agent = AgentClient.at(
             new AgentLocation(runDir, Path.of(Setting.STATE_DIR.defaultText()), Setting.TUNNEL.defaultText()));
     private final Job tellAgent = new Job("tell-agent", agent::instancesHaveChanged);
+    private final Job tellDnsmasq = new Job("tell-dnsmasq", this::reloadDnsmasq);
     private final Job request = new Job("request", this::serveRequest);
     private final Job stops = new Job("podman-stops", this::findStops);
     private final PodmanStops podmanStops = new PodmanStops();
@@ -54,10 +60,18 @@ public final class ContainersDaemon {
     private volatile List<Path> databases = List.of();
 
     private ContainersDaemon(String domain) throws IOException {
-        Runnable tell = () -> tellAgent.runWithin(Duration.ZERO);
+        ContainerLoop.Place place = new ContainerLoop.Place(
+                ResolverFiles.DIRECTORY,
+                domain,
+                () -> tellAgent.runWithin(Duration.ZERO),
+                () -> tellDnsmasq.runWithin(Duration.ZERO));
         watcher = FileSystems.getDefault().newWatchService();
-        docker = new ContainerLoop(new DockerSource(), domain, this::followBridges, tell);
-        podman = new ContainerLoop(new PodmanSource(this::watchStorage), domain, this::followBridges, tell);
+        docker = new ContainerLoop(
+                new DockerSource(Path.of("/run/docker.sock"), ContainerSource.DEADLINE),
+                place,
+                LATE,
+                this::followBridges);
+        podman = new ContainerLoop(new PodmanSource("podman", this::watchStorage), place, LATE, this::followBridges);
     }
 
     /** Runs until the process is stopped. It fails unless the host has the setting {@code dns}. */
@@ -122,7 +136,7 @@ public final class ContainersDaemon {
         }
     }
 
-    private void watchStorage(Path storage) {
+    private synchronized void watchStorage(Path storage) {
         List<Path> present =
                 PodmanStops.databases(storage).stream().filter(Files::exists).toList();
         if (!present.equals(databases)) {
@@ -148,8 +162,17 @@ public final class ContainersDaemon {
             if (HostFiles.delete(runDir.resolve(RootRequest.QUICK_FILE))) {
                 RootFiles.updateWithoutRestart(agent, System.err);
             }
-        } catch (ExitException e) {
-            System.err.println("onlink: " + e.text());
+        } catch (ExitException | NoAnswerException e) {
+            System.err.println("onlink: " + e.getMessage());
+        }
+    }
+
+    private void reloadDnsmasq() {
+        try {
+            var unusedRuns = ResolverService.signal();
+        } catch (NoAnswerException e) {
+            System.err.println("onlink: " + e.text() + "; trying again");
+            tellDnsmasq.runWithin(Duration.ZERO);
         }
     }
 

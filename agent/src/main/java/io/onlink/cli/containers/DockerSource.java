@@ -1,7 +1,9 @@
 package io.onlink.cli.containers;
 
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.http.Tree;
+import io.onlink.base.thread.Worker;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.Programs;
 import io.onlink.feature.names.ResolverFiles;
@@ -9,15 +11,19 @@ import io.onlink.feature.workload.Network;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.StandardProtocolFamily;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
@@ -25,7 +31,8 @@ import java.util.stream.Collectors;
  * body is plain JSON that ends with the connection. The paths have no version, so each daemon answers in its own one.
  */
 final class DockerSource implements ContainerSource {
-    private static final Path SOCKET = Path.of("/run/docker.sock");
+    /** A pass waits this long for one container. Docker usually needs a few milliseconds. */
+    private static final Duration PATIENCE = Duration.ofMillis(100);
 
     /** This file remembers Docker's option {@code live-restore} for the time in which Docker cannot be asked. */
     private static final Path LIVE_RESTORE = ResolverFiles.DIRECTORY.resolve("docker.live-restore");
@@ -37,6 +44,14 @@ final class DockerSource implements ContainerSource {
     private static final String INSPECT = "/containers/[0-9a-f]+/json";
 
     private final StopSignals signals = new StopSignals();
+    private final Worker deadlines = new Worker("docker-deadlines");
+    private final Path socket;
+    private final Duration deadline;
+
+    DockerSource(Path socket, Duration deadline) {
+        this.socket = socket;
+        this.deadline = deadline;
+    }
 
     @Override
     public String name() {
@@ -46,7 +61,7 @@ final class DockerSource implements ContainerSource {
     @Override
     public Object fingerprint() {
         return List.of(
-                SOCKET.toFile().lastModified(),
+                socket.toFile().lastModified(),
                 Path.of("/run/docker.pid").toFile().lastModified());
     }
 
@@ -54,7 +69,7 @@ final class DockerSource implements ContainerSource {
     public boolean isAvailable() {
         try {
             // The package podman-docker makes the socket a link to that of Podman.
-            if (SOCKET.toRealPath().toString().contains("podman")) {
+            if (socket.toRealPath().toString().contains("podman")) {
                 return false;
             }
         } catch (IOException missing) {
@@ -70,8 +85,10 @@ final class DockerSource implements ContainerSource {
             return false;
         }
         // A stopped docker.socket leaves its file behind.
-        try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(SOCKET))) {
-            return socket.isConnected();
+        try (SocketChannel channel = connect(new AtomicBoolean())) {
+            return channel.isConnected();
+        } catch (ClosedChannelException late) {
+            throw new NoAnswerException("Docker", deadline);
         } catch (IOException refused) {
             return false;
         }
@@ -87,23 +104,29 @@ final class DockerSource implements ContainerSource {
     }
 
     @Override
-    public List<Container> read() throws IOException {
+    public void read(LastAnswers answers) throws IOException {
+        // Docker makes this list without the locks of the containers.
         List<Tree> all = get("/containers/json").list();
         Set<String> projects = all.stream()
                 .filter(DockerSource::isInNetwork)
                 .map(one -> Container.Labels.of(one.at("Labels")).project())
                 .filter(project -> !project.isEmpty())
                 .collect(Collectors.toSet());
-        List<Container> containers = new ArrayList<>();
+        List<String> ids = new ArrayList<>();
         for (Tree entry : all) {
             Container.Labels labels = Container.Labels.of(entry.at("Labels"));
             boolean matters = isInNetwork(entry) || !labels.services().isEmpty() || projects.contains(labels.project());
             if (matters && entry.text("Id").matches("[0-9a-f]+")) {
-                Tree json = get("/containers/" + entry.text("Id") + "/json");
-                Container.parse(json, signals.hasStopSignal(json)).forEach(containers::add);
+                ids.add(entry.text("Id"));
             }
         }
-        return containers;
+        answers.keepOnly(ids);
+        for (String id : ids) {
+            answers.ask(id, PATIENCE, () -> {
+                Tree json = get("/containers/" + id + "/json");
+                return Container.parse(json, signals.hasStopSignal(json)).toList();
+            });
+        }
     }
 
     private static boolean isInNetwork(Tree entry) {
@@ -112,7 +135,10 @@ final class DockerSource implements ContainerSource {
 
     @Override
     public void followEvents(Runnable trigger) throws IOException {
-        try (BufferedReader events = open("/events?filters=" + URLEncoder.encode(EVENTS, StandardCharsets.UTF_8))) {
+        AtomicBoolean answered = new AtomicBoolean();
+        try (BufferedReader events =
+                open("/events?filters=" + URLEncoder.encode(EVENTS, StandardCharsets.UTF_8), answered)) {
+            answered.set(true);
             signals.clear();
             trigger.run();
             noteLiveRestore();
@@ -127,7 +153,7 @@ final class DockerSource implements ContainerSource {
         }
     }
 
-    private static void noteLiveRestore() throws IOException {
+    private void noteLiveRestore() throws IOException {
         try {
             HostFiles.update(LIVE_RESTORE, get("/info").isTrue("LiveRestoreEnabled") + "\n");
         } catch (ExitException e) {
@@ -135,8 +161,8 @@ final class DockerSource implements ContainerSource {
         }
     }
 
-    private static Tree get(String path) throws IOException {
-        try (BufferedReader body = open(path)) {
+    private Tree get(String path) throws IOException {
+        try (BufferedReader body = open(path, new AtomicBoolean())) {
             StringBuilder text = new StringBuilder();
             for (String line = body.readLine(); line != null; line = body.readLine()) {
                 text.append(line);
@@ -146,16 +172,18 @@ final class DockerSource implements ContainerSource {
                 throw new IOException("the answer to " + path + " is no JSON");
             }
             return json;
+        } catch (ClosedChannelException late) {
+            throw new NoAnswerException("Docker", deadline);
         }
     }
 
     /** Returns the body of the answer. An error of {@link #INSPECT} passes, so that it hides no other container. */
-    private static BufferedReader open(String path) throws IOException {
-        SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(SOCKET));
+    private BufferedReader open(String path, AtomicBoolean answered) throws IOException {
+        SocketChannel channel = connect(answered);
         BufferedReader in =
-                new BufferedReader(new InputStreamReader(Channels.newInputStream(socket), StandardCharsets.UTF_8));
+                new BufferedReader(new InputStreamReader(Channels.newInputStream(channel), StandardCharsets.UTF_8));
         try {
-            socket.write(StandardCharsets.US_ASCII.encode("GET " + path + " HTTP/1.0\r\nHost: docker\r\n\r\n"));
+            channel.write(StandardCharsets.US_ASCII.encode("GET " + path + " HTTP/1.0\r\nHost: docker\r\n\r\n"));
             String line = in.readLine();
             if (line == null || !line.matches("HTTP/1\\.[01] " + (path.matches(INSPECT) ? "" : "200") + ".*")) {
                 throw new IOException("Docker has answered " + path + " with: " + line);
@@ -168,5 +196,21 @@ final class DockerSource implements ContainerSource {
             in.close();
             throw e;
         }
+    }
+
+    /** Returns a connection that is closed at the deadline, unless {@code answered} is set by then. */
+    private SocketChannel connect(AtomicBoolean answered) throws IOException {
+        SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+        deadlines.after(deadline, () -> {
+            try {
+                if (!answered.get()) {
+                    channel.close();
+                }
+            } catch (IOException e) {
+                // The channel counts as closed anyway.
+            }
+        });
+        channel.connect(UnixDomainSocketAddress.of(socket));
+        return channel;
     }
 }

@@ -63,7 +63,8 @@ public enum Code {
     DNS(
             Doctor.FAILS,
             "",
-            "a lookup fails, dnsmasq cannot run, projects share a name, or Docker may assign the addresses of guests"),
+            "a lookup fails, dnsmasq cannot run, a runtime does not answer, projects share a name, or Docker may"
+                    + " assign the addresses of guests"),
     SERVICE(Doctor.PASSES, "", "the name of a service does not lead to all its instances"),
 
     KUBERNETES(Doctor.PASSES, "", "the API server cannot be used, or the Node has other prefixes than its agent"),

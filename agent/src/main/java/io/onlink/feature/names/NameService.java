@@ -195,6 +195,9 @@ public final class NameService implements Subsystem {
         problems.current().forEach(to::problem);
         if (to.isThorough()) {
             ResolverHost.sharedNames(ResolverFiles.domain(self)).ifPresent(to::problem);
+            if (RootRequest.helperRuns()) {
+                ResolverHost.silentRuntimes(ResolverFiles.DIRECTORY).forEach(to::problem);
+            }
         }
         wanted().map(ResolverFiles::ambiguous)
                 .filter(names -> !names.isEmpty())

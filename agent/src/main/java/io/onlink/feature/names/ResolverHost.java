@@ -5,6 +5,7 @@ import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,6 +53,30 @@ public final class ResolverHost {
                                         + Problem.some(names))
                         .advise("rename the service in one project, or let all clients use SERVICE.PROJECT." + domain))
                 .filter(any -> !names.isEmpty());
+    }
+
+    /**
+     * Returns a note for each runtime that {@code onlink-containers} waits for. The file {@code RUNTIME.unanswered} in
+     * the directory has the IDs of the containers in question, and another word for the list of all containers.
+     */
+    public static List<Problem> silentRuntimes(Path directory) {
+        List<Problem> notes = new ArrayList<>();
+        for (String runtime : RUNTIMES) {
+            List<String> subjects =
+                    lines(directory.resolve(runtime + ".unanswered")).toList();
+            List<String> ids = subjects.stream()
+                    .filter(id -> id.matches("[0-9a-f]{12,}"))
+                    .map(id -> id.substring(0, 12))
+                    .toList();
+            if (!subjects.isEmpty()) {
+                notes.add(Code.DNS
+                        .note(runtime + " does not answer" + (ids.isEmpty() ? "" : " about " + Problem.some(ids))
+                                + ", so the names and services of running containers can be out of date")
+                        .advise("a copy or an export locks a container until it ends. If none runs, see"
+                                + " 'journalctl -u onlink-containers' and the log of " + runtime));
+            }
+        }
+        return notes;
     }
 
     private static Stream<String> lines(Path file) {

@@ -1,0 +1,138 @@
+package io.onlink.cli.containers;
+
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.error.NoAnswerException;
+import io.onlink.base.thread.Worker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/**
+ * Keeps the last answer of a runtime about each container. Any thread may call it.
+ *
+ * <p>A runtime locks a container for a whole copy or export, and a question about that container waits as long. So each
+ * question has a thread of its own, and the last answer holds until the next one arrives.
+ */
+final class LastAnswers {
+    /** Stands in place of an ID for the question which containers there are. */
+    static final String LIST = "list";
+
+    /** A question must end by its own deadline. */
+    interface Question {
+        List<Container> ask() throws IOException;
+    }
+
+    private static final class Subject {
+        List<Container> containers = List.of();
+        OptionalLong unansweredSince = OptionalLong.empty();
+        boolean asking;
+        boolean askAgain;
+        boolean awaited;
+    }
+
+    private final Map<String, Subject> subjects = new TreeMap<>();
+    private final Runnable onLateAnswer;
+    private final Consumer<String> onError;
+
+    /** Both callbacks must return at once. */
+    LastAnswers(Runnable onLateAnswer, Consumer<String> onError) {
+        this.onLateAnswer = onLateAnswer;
+        this.onError = onError;
+    }
+
+    /**
+     * Asks about one container, and waits at most for {@code patience}. If the last question is still open, the method
+     * returns at once, and that question is repeated after its answer, which may be older than this call.
+     */
+    synchronized void ask(String id, Duration patience, Question question) {
+        Subject subject = expect(id);
+        subject.askAgain = subject.asking;
+        if (!subject.asking) {
+            subject.asking = true;
+            subject.awaited = true;
+            Worker.thread("question", () -> answer(subject, question)).start();
+            long end = System.nanoTime() + patience.toNanos();
+            try {
+                while (subject.asking && end - System.nanoTime() > 0) {
+                    TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            subject.awaited = false;
+        }
+    }
+
+    private void answer(Subject subject, Question question) {
+        try {
+            while (store(subject, question.ask())) {
+                // A newer pass has asked meanwhile.
+            }
+        } catch (IOException | NoAnswerException e) {
+            synchronized (this) {
+                subject.asking = false;
+                notifyAll();
+            }
+            onError.accept(e instanceof IOException io ? IoErrors.text(io) : String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns whether the question must be repeated. */
+    private synchronized boolean store(Subject subject, List<Container> containers) {
+        subject.containers = containers;
+        subject.asking = subject.askAgain;
+        subject.askAgain = false;
+        subject.unansweredSince = subject.asking ? OptionalLong.of(System.nanoTime()) : OptionalLong.empty();
+        notifyAll();
+        if (!subject.awaited) {
+            onLateAnswer.run();
+        }
+        return subject.asking;
+    }
+
+    private Subject expect(String id) {
+        Subject subject = subjects.computeIfAbsent(id, absent -> new Subject());
+        subject.unansweredSince = OptionalLong.of(subject.unansweredSince.orElse(System.nanoTime()));
+        return subject;
+    }
+
+    /** Stores an answer that the caller has got itself. */
+    synchronized void put(String id, List<Container> containers) {
+        Subject subject = new Subject();
+        subject.containers = containers;
+        subjects.put(id, subject);
+    }
+
+    /** Forgets all other containers. */
+    synchronized void keepOnly(Collection<String> ids) {
+        subjects.keySet().removeIf(id -> !id.equals(LIST) && !ids.contains(id));
+    }
+
+    /** Returns the IDs that have had no answer for at least this time. */
+    synchronized List<String> unanswered(Duration time) {
+        long now = System.nanoTime();
+        return subjects.entrySet().stream()
+                .filter(one -> one.getValue().unansweredSince.stream().anyMatch(since -> now - since >= time.toNanos()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the containers whose processes run. It forgets the others, because their process IDs may return. */
+    synchronized List<Container> running(LongPredicate runs) {
+        for (Subject subject : subjects.values()) {
+            subject.containers = subject.containers.stream()
+                    .filter(one -> runs.test(one.pid()))
+                    .toList();
+        }
+        return subjects.values().stream()
+                .flatMap(one -> one.containers.stream())
+                .toList();
+    }
+}
