@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * those that differ. An event only asks for a pass, and so does a slow timer. So a lost event only delays a change, and
  * the loop needs no time of day.
  *
- * <p>Writing has a thread of its own, which never waits for the runtime. It takes the last {@link LastAnswers}, and leaves
+ * <p>Writing has a thread of its own, which never waits for the runtime. It takes the {@link LastAnswers}, and leaves
  * out the processes that have ended.
  */
 final class ContainerLoop {
@@ -51,6 +51,11 @@ final class ContainerLoop {
 
     /** The lines from before the start of this process. They stand in for the answers that are still missing. */
     private ContainerFiles inherited;
+
+    private ContainerFiles files;
+
+    /** The values from which {@link #files} was computed. */
+    private List<Object> basis = List.of();
 
     /** Since when the runtime has let no pass come to its end, by {@link System#nanoTime}. */
     private volatile OptionalLong askedAt = OptionalLong.empty();
@@ -79,6 +84,7 @@ final class ContainerLoop {
         this.events = new Worker(source.name() + "-events", 2);
         this.answers = new LastAnswers(() -> writer.runWithin(Duration.ZERO), this::failed);
         this.inherited = new ContainerFiles(lines(names()), lines(file(".services")), lines(file(".shared")));
+        this.files = inherited;
         this.processes = inherited.processes();
     }
 
@@ -88,7 +94,10 @@ final class ContainerLoop {
      */
     void check() {
         Object now = source.fingerprint();
-        boolean ended = !processes.stream().allMatch(ContainerLoop::runs);
+        boolean ended = false;
+        for (long pid : processes) {
+            ended |= !runs(pid);
+        }
         if (ended || !unanswered().equals(reported)) {
             writer.runWithin(Duration.ZERO);
         }
@@ -169,7 +178,8 @@ final class ContainerLoop {
     /** Returns the IDs whose answers are late. {@link LastAnswers#LIST} stands for the whole runtime. */
     private List<String> unanswered() {
         List<String> ids = available ? answers.unanswered(late) : List.of();
-        boolean stuck = askedAt.stream().anyMatch(since -> System.nanoTime() - since >= late.toNanos());
+        long now = System.nanoTime();
+        boolean stuck = now - askedAt.orElse(now) >= late.toNanos();
         return ids.isEmpty() && stuck ? List.of(LastAnswers.LIST) : ids;
     }
 
@@ -180,9 +190,14 @@ final class ContainerLoop {
         List<Container> running = answers.running(ContainerLoop::runs);
         inherited = inherited.ofRunning(
                 pid -> !complete && runs(pid) && running.stream().noneMatch(one -> one.pid() == pid), false);
-        ContainerFiles files = ContainerFiles.of(running, place.domain()).and(inherited);
-        files = stopping ? files.ofRunning(pid -> true, true) : files;
-        processes = files.processes();
+        // Most passes find nothing new, and the lines cost more time than the questions.
+        List<Object> now = List.of(running, inherited, stopping);
+        if (!now.equals(basis)) {
+            basis = now;
+            files = ContainerFiles.of(running, place.domain()).and(inherited);
+            files = stopping ? files.ofRunning(pid -> true, true) : files;
+            processes = files.processes();
+        }
         reported = unanswered();
         try {
             if (update(file(".services"), files.services())) {

@@ -5,6 +5,7 @@ import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.thread.Worker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,8 @@ import java.util.function.LongPredicate;
 /**
  * Keeps the last answer of a runtime about each container. Any thread may call it.
  *
- * <p>A runtime locks a container for a whole copy or export, and a question about that container waits as long. So each
- * question has a thread of its own, and the last answer holds until the next one arrives.
+ * <p>A runtime locks a container for a whole copy or export, and a question about that container waits as long. So a late
+ * question keeps its thread, and the other questions get a new one. The last answer holds until the next one arrives.
  */
 final class LastAnswers {
     /** Stands in place of an ID for the question which containers there are. */
@@ -40,6 +41,7 @@ final class LastAnswers {
     private final Map<String, Subject> subjects = new TreeMap<>();
     private final Runnable onLateAnswer;
     private final Consumer<String> onError;
+    private Worker worker = new Worker("question");
 
     /** Both callbacks must return at once. */
     LastAnswers(Runnable onLateAnswer, Consumer<String> onError) {
@@ -57,7 +59,7 @@ final class LastAnswers {
         if (!subject.asking) {
             subject.asking = true;
             subject.awaited = true;
-            Worker.thread("question", () -> answer(subject, question)).start();
+            worker.execute(() -> answer(subject, question));
             long end = System.nanoTime() + patience.toNanos();
             try {
                 while (subject.asking && end - System.nanoTime() > 0) {
@@ -67,6 +69,7 @@ final class LastAnswers {
                 Thread.currentThread().interrupt();
             }
             subject.awaited = false;
+            worker = subject.asking ? new Worker("question") : worker;
         }
     }
 
@@ -118,21 +121,24 @@ final class LastAnswers {
     /** Returns the IDs that have had no answer for at least this time. */
     synchronized List<String> unanswered(Duration time) {
         long now = System.nanoTime();
-        return subjects.entrySet().stream()
-                .filter(one -> one.getValue().unansweredSince.stream().anyMatch(since -> now - since >= time.toNanos()))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<String> ids = new ArrayList<>();
+        for (Map.Entry<String, Subject> one : subjects.entrySet()) {
+            OptionalLong since = one.getValue().unansweredSince;
+            if (since.isPresent() && now - since.getAsLong() >= time.toNanos()) {
+                ids.add(one.getKey());
+            }
+        }
+        return ids;
     }
 
     /** Returns the containers whose processes run. It forgets the others, because their process IDs may return. */
     synchronized List<Container> running(LongPredicate runs) {
+        List<Container> all = new ArrayList<>();
         for (Subject subject : subjects.values()) {
-            subject.containers = subject.containers.stream()
-                    .filter(one -> runs.test(one.pid()))
-                    .toList();
+            subject.containers = new ArrayList<>(subject.containers);
+            subject.containers.removeIf(one -> !runs.test(one.pid()));
+            all.addAll(subject.containers);
         }
-        return subjects.values().stream()
-                .flatMap(one -> one.containers.stream())
-                .toList();
+        return all;
     }
 }

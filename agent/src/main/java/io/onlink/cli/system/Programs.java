@@ -102,7 +102,7 @@ public final class Programs {
         return builder;
     }
 
-    /** Returns the standard output of a program, whatever its exit status is. Its errors go to those of this process. */
+    /** Returns a program's standard output, whatever its exit status is. Its errors go to those of this process. */
     public static byte[] output(List<String> command, Duration deadline) throws IOException {
         return await(start(command), command, deadline, notice -> {});
     }
