@@ -18,8 +18,8 @@ import java.util.function.LongPredicate;
 /**
  * Keeps the last answer of a runtime about each container. Any thread may call it.
  *
- * <p>A runtime locks a container for a whole copy or export, and a question about that container waits as long. So a late
- * question keeps its thread, and the other questions get a new one. The last answer holds until the next one arrives.
+ * <p>A runtime locks a container for a whole copy or export, and a question about that container waits as long. So a
+ * late question keeps its thread, and the other questions get a new one. The last answer holds until the next one.
  */
 final class LastAnswers {
     /** Stands in place of an ID for the question which containers there are. */
