@@ -74,7 +74,8 @@ fi
 if [ "$1" = 0 ]; then
     # rpm has no purge, so the removal gives the links back to the network managers.
     for script in network-managers systemd-network NetworkManager-conf.d; do
-        if [ -e "/etc/onlink/undo/$script" ]; then sh "/etc/onlink/undo/$script" && rm "/etc/onlink/undo/$script"; fi
+        script=/etc/onlink/undo/$script
+        if [ -e "$script" ]; then timeout 300 sh "$script" && rm "$script"; fi
     done
     after_removal
 fi

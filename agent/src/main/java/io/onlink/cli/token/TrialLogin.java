@@ -2,6 +2,7 @@ package io.onlink.cli.token;
 
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.Programs;
 import io.onlink.core.status.Problem;
@@ -23,6 +24,7 @@ record TrialLogin(String address, int port, SshKey hostKey) {
             + " forced-commands-only'. Its log may name the cause: journalctl -e -t sshd -t sshd-session";
 
     private static final int MAX_QUOTED = 200;
+    private static final int SSH_FAILED = 255;
 
     /** Makes the trial, and returns what went wrong. The result is empty only if sshd has run this Onlink. */
     Optional<String> failure(AuthorizedKeys keys) throws ExitException {
@@ -61,6 +63,10 @@ record TrialLogin(String address, int port, SshKey hostKey) {
             command.add("-o" + option);
         }
         command.add("root@" + address);
-        return Programs.run(command.toArray(String[]::new));
+        try {
+            return Programs.run(command.toArray(String[]::new));
+        } catch (NoAnswerException e) {
+            return new Programs.Result(SSH_FAILED, e.text());
+        }
     }
 }
