@@ -33,18 +33,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReleasedNamesTest {
     private static final Pattern OPTIONS = Pattern.compile("(?m)^ +(?:(-\\w), )?(--[a-z-]+|-\\w)(?=[=\\[ ]|$)");
-    private static final Pattern SUBCOMMANDS = Pattern.compile("(?m)^  ([a-z]+) ");
+    private static final Pattern SUBCOMMANDS = Pattern.compile("(?m)^  ([a-z-]+) ");
     private static final Pattern METRIC = Pattern.compile("(?m)^\\| `(\\w+)` \\| (\\w+) \\| (.*?) \\| ");
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)$");
 
-    private static final Pattern SWITCHES = Pattern.compile(
-            "--(all|apply|brief|check|dry-run|fix|force|grants|json|keep-key|metrics|open-firewall|renew|watch|yes)");
+    private static final Pattern SWITCHES = Pattern.compile("--(all|apply|brief|check|dry-run|fix|force|grants|json"
+            + "|keep-key|metrics|open-firewall|renew|replace|undo|until-restart|watch|yes)");
 
     /**
      * The test that tries each released flag skips the commands that match this pattern. That test adds an unknown flag
-     * to keep a command from acting; if {@code reset --yes} overlooked it, the test machine would be reset.
+     * to keep a command from acting; if {@code reset --yes} overlooked it, the test machine would be reset. Likewise,
+     * {@code containers --follow} would follow the containers of that machine for ever.
      */
-    private static final Pattern NOT_RUN = Pattern.compile("onlink (authority .*|reset --yes|.* -h|.* --help)");
+    private static final Pattern NOT_RUN =
+            Pattern.compile("onlink (authority .*|reset --yes|containers --follow|.* -h|.* --help)");
 
     private static final String INVITATION =
             "onlink-secret-invitation-1,seed=192.0.2.2,overlay-cidr=10.42.0.0/16,insecure=true,sum=bb226129";
@@ -59,7 +61,8 @@ class ReleasedNamesTest {
      *
      * <p>A command that overlooks the unknown flag must not change this machine either. The commands {@code names} and
      * {@code forget} need a running agent, and find none. {@code set} and {@code unset} get a temporary settings file
-     * and {@code --dry-run}. {@code bridge} finds neither settings nor state files.
+     * and {@code --dry-run}. {@code bridge} and {@code hide-links} find neither settings nor state files. {@code drain}
+     * and {@code token} find no agent, and no token has the temporary settings file.
      */
     @Test
     void commandsAndOptions() throws IOException {
@@ -75,7 +78,13 @@ class ReleasedNamesTest {
                         switch (words[1]) {
                             case "explain" -> List.of("10.42.2.7");
                             case "remove", "ping" -> List.of("b");
-                            case "bridge" ->
+                            case "token" ->
+                                switch (words[2]) {
+                                    case "create" -> List.of("web-*");
+                                    case "revoke" -> List.of("00000000");
+                                    default -> List.<String>of();
+                                };
+                            case "bridge", "hide-links" ->
                                 flag.equals("--state-dir") ? List.<String>of() : List.of("--state-dir=" + directory);
                             case "monitoring" -> List.of(directory.toString());
                             case "network" -> List.of("docker");
@@ -88,8 +97,10 @@ class ReleasedNamesTest {
                 if (line.matches("onlink (set|unset) --config")) {
                     // Without a settings file, "onlink set" and "onlink unset" end before they look at their flags.
                     arguments.add(settings.toString());
-                } else if (flag.equals("-c")) {
+                } else if (flag.equals("-c") || flag.equals("--expires")) {
                     arguments.add("1");
+                } else if (flag.equals("--webhook") || flag.equals("--alertmanager")) {
+                    arguments.add("http://192.0.2.9:9093");
                 } else if (!SWITCHES.matcher(flag).matches()) {
                     arguments.add(
                             flag.equals("-o")
