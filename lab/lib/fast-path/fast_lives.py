@@ -210,9 +210,9 @@ def removal() -> None:
     flow = Tcp()
     flow.fast()
     with flow.busy():
-        scenario("stop_agent a && FAST= with_release $LAST_RELEASE start a && connect a")
+        scenario("stop_agent a && FAST= with_release 0.6.0 start a && connect a")
     claim(
-        "the last release takes over without loss, although the programs are still attached",
+        "0.6.0 takes over without loss, although the programs are still attached",
         soon(lambda: "fast_" not in A.run("nft list ruleset")),
     )
     scenario("stop_agent a && on a onlink cleanup --run-dir $LAB_RUN/a/run --state-dir $LAB_RUN/a/state >/dev/null")

@@ -24,7 +24,9 @@ class World:
     """A seed picks in this order, and leaves out a value that does not fit the earlier ones."""
 
     sites: str = dimension("the network of each host a, b, ...", 0.7, "1123 1223 1122", "1234", "[1-9]{2,6}")
-    release: str = dimension("an earlier release on the hosts in `old`", 0.3, "0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0")
+    release: str = dimension(
+        "an earlier release on the hosts in `old`", 0.3, "0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0"
+    )
     old: str = dimension("the hosts with that release", 0.5, "c d", "b", "[b-f]+")
     nat: str = dimension("the networks behind 1:1 NAT", 0.5, "1 2 12 23", form="[1-9]+")
     private: str = dimension("hosts there behind a NAT gateway, with public-ip: none", 0.9, "b c d", form="[b-f]+")
