@@ -67,7 +67,7 @@ def parse_options() -> argparse.Namespace:
         type=some_of(SYSTEMS, RELEASES),
         default=DEFAULT_SYSTEMS,
         help=f"'all' or some of {','.join(SYSTEMS)}; default: all except atomix. "
-        "A number, such as 0.6.0 or 0.6.0-auto, selects that release",
+        "A number, such as 0.7.0 or 0.7.0-auto, selects that release",
     )
     add(
         "--also",
@@ -84,7 +84,7 @@ def parse_options() -> argparse.Namespace:
     )
     add(
         "--late",
-        type=between(1, 1440),
+        type=between(0, 1440),
         nargs="+",
         metavar="MINUTE",
         help="adds the figure late: idle CPU and RSS at these times; its default: 2",
