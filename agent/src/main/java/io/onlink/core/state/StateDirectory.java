@@ -178,7 +178,9 @@ public final class StateDirectory implements AutoCloseable {
 
     /** One note that names all files whose last write has failed; empty if there is none. */
     public Optional<Problem> problem() {
-        Map<StateFile, String> failed = new TreeMap<>(failures);
+        // The copy constructor relies on the size, and fails if another thread removes an entry meanwhile.
+        Map<StateFile, String> failed = new TreeMap<>();
+        failures.forEach(failed::put);
         String others =
                 failed.keySet().stream().skip(1).map(StateFile::fileName).collect(Collectors.joining(", "));
         boolean repeated = pending.keySet().containsAll(failed.keySet());
