@@ -69,7 +69,7 @@ give_user_data() {
   say "instance-id: $1" >"$root/var/lib/cloud/seed/nocloud-net/meta-data"
 }
 
-# add_application HOST: while the host is off, it gets an enabled unit that waits for the subnet, and so delays the boot.
+# add_application HOST: the host, which is off, gets an enabled unit that delays the boot until there is a subnet.
 add_application() {
   local units=$LAB_RUN/$1/changes/etc/systemd/system
   mkdir -p "$units/multi-user.target.wants"

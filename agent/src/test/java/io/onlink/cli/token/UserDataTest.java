@@ -77,7 +77,8 @@ class UserDataTest {
     /** Runs the step of onlink-join.service, with stand-ins as {@link #run} has them. */
     private Programs.Result runEarly(String ssh, String systemctl) {
         return Programs.shell("ssh() { " + ssh + "; }; onlink() { echo joined; }; sync() { :; };"
-                + " systemctl() { " + systemctl + "; }; set -- join-early " + root.resolve("onlink-join/join")
+                + " systemctl() { " + systemctl + "; }; set -- join-early " + root.resolve("onlink-join/join") + " "
+                + root.resolve("cloud-config.txt")
                 + "; . src/main/launcher/onlink-units");
     }
 
@@ -93,6 +94,25 @@ class UserDataTest {
         assertThat(run("onlink-join/join", "return 255", "cat"))
                 .isEqualTo(new Programs.Result(0, "grant\napplication"));
         assertThat(root.resolve("onlink-join")).doesNotExist();
+    }
+
+    /** cloud-init has written the user data to a file in this layout. A job is that of a unit that waits. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            runcmd:,- JOIN,- later                | ''  | true
+            packages:,- dnsmasq,runcmd:,- JOIN    | ''  | false
+            runcmd:,- hostname web,- JOIN         | ''  | false
+            packages:,- dnsmasq,runcmd:,- JOIN    | job | true
+            """)
+    void preparationsComeFirstUnlessTheBootWaitsForTheSubnet(String lines, String job, boolean early) throws Exception {
+        writeFiles(DATA);
+        Files.writeString(
+                root.resolve("cloud-config.txt"), lines.replace(',', '\n').replace("JOIN", root + "/onlink-join/join"));
+
+        Programs.Result result = runEarly("echo grant", "echo " + job);
+
+        assertThat(result.status()).isZero();
+        assertThat(result.output().endsWith("joined")).isEqualTo(early);
     }
 
     @Test
