@@ -167,6 +167,7 @@ final class CommandTable {
                     $ (umask 077; ssh root@OTHER-MEMBER onlink token add < user-data.yaml > both.yaml)"""),
             new Command("list", "Commands", PAGE, Tokens::list, """
                     Show the join tokens, and whether those of this host work.
+                    To find that out, it logs in to this host's sshd with a temporary key.
                     $ onlink token list"""),
             new Command("revoke", "Commands", with(PLACE, Options.TOKEN), Tokens::revoke, """
                     Stop accepting a token on this host. Hosts that have joined stay.
@@ -241,6 +242,7 @@ final class CommandTable {
                         HostCommands::doctor,
                         """
                         Find what on this host blocks the mesh. Needs no running agent.
+                        On a host with join tokens, it logs in to its own sshd with a temporary key.
                         --fix enables forwarding and loads the tunnel's module if that is needed. It also writes \
                         files in /etc/systemd/network and /etc/NetworkManager/conf.d, so that systemd-networkd and \
                         NetworkManager leave the mesh's links alone. With the setting cni, it lets the service write that directory.

@@ -202,7 +202,10 @@ class GrantLifeTest {
                 String flags = " --node-name=" + fresh + " --node-ip=" + anywhere + subnet;
                 grant = note(run("invite --authority=" + mesh.authority + flags), fresh, anywhere);
             }
-            case 11 -> grant = note(mesh.token(group, anywhere), group, anywhere);
+            case 11 -> {
+                mesh.listGroup(group);
+                grant = note(mesh.token(group, anywhere), group, anywhere);
+            }
             case 12, 13 ->
                 die(random.nextBoolean() || mesh.members.isEmpty() ? name : pick(mesh.members.keySet(), random));
             case 14 -> leave(name);
@@ -460,6 +463,7 @@ class GrantLifeTest {
         granted("x", address(2), inPool);
         assertThat(run("remove job-* --yes").out()).contains("The pool of job-* is free already.");
 
+        mesh.listGroup("job-*");
         join(note(mesh.token("job-*", address(3)), "job-*", address(3)).orElseThrow());
         assertThat(run("remove job-* --yes").out()).contains("Removed job-", "The pool of job-* is free.");
     }

@@ -2,13 +2,19 @@ package io.onlink.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.ConfigException;
 import io.onlink.base.crypto.MeshKey;
+import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Json;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
 import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.call.Streams;
+import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.grant.GrantSession;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KnownNode;
@@ -120,6 +126,19 @@ final class ModelMesh implements AutoCloseable {
     /** Runs the forced command of a join token for a client at this address. */
     Result token(String group, Ipv4 client) {
         return run("invite " + group, Map.of("SSH_CONNECTION", client + " 40000 192.0.2.1 22"));
+    }
+
+    /** Does to the authority's list what {@code token create} does. That command needs an SSH host key. */
+    void listGroup(String group) {
+        AgentClient agent = AgentClient.at(new AgentLocation(directory, state.path(), "tunl0"));
+        try (GrantSession session = GrantSession.open(new AuthorityDirectory(authority), agent, System.err)) {
+            session.granting().choosePool(group, List.of());
+            var unused = session.commit();
+        } catch (IllegalArgumentException noRoom) {
+            // The command would fail, and change nothing.
+        } catch (ConfigException | ExitException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Runs a command with these further environment variables. */

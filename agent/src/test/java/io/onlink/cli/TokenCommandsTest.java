@@ -80,7 +80,7 @@ class TokenCommandsTest {
 
         assertThat(mesh.run("token revoke " + word).out()).startsWith("Revoked the join token " + WEB + " for web-*.");
 
-        String comment = "# onlink-token-1 revoked " + WEB + " web-*";
+        String comment = "# onlink-token-1 revoked " + WEB + " web-* without-id";
         int padding = token("'web-*'", "AAAA", 2999).length() - comment.length() - 1;
         assertThat(Files.readString(real, ISO_8859_1)).isEqualTo(before + comment + " ".repeat(padding) + "\n" + after);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(real)))
@@ -129,6 +129,31 @@ class TokenCommandsTest {
         assertThat(refused.err()).contains("revoked or expired");
         assertThat(mesh.authority.resolve("grants")).hasContent(list);
         assertThat(overOpenConnection(JOB).status()).isEqualTo(end.startsWith("remove") ? 77 : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--yes", "--keep-key"})
+    void removedGroupGetsNoInvitationByAnyLine(String flag) throws IOException {
+        assertThat(overOpenConnection("").status()).isZero();
+        mesh.run("remove web-* " + flag);
+
+        assertThat(overOpenConnection(""))
+                .extracting(Result::status, Result::out)
+                .containsExactly(77, "");
+        Files.writeString(keys, token("'web-*'", "AAAA", 2999));
+        assertThat(mesh.run("token list").out()).contains("its group was removed");
+
+        mesh.listGroup("web-*");
+        assertThat(overOpenConnection("").status()).isZero();
+    }
+
+    @Test
+    void revocationSparesATokenInAnotherFile() throws IOException {
+        Files.writeString(keys, tokenWithId("AAAA", WEB, 2999));
+
+        mesh.run("token revoke " + WEB);
+
+        assertThat(overOpenConnection("").status()).isZero();
     }
 
     @Test
@@ -236,7 +261,9 @@ class TokenCommandsTest {
         assertThat(mesh.run("remove job-* --yes").out()).contains("Revoked the join token " + JOB);
         assertThat(Files.readAllLines(keys))
                 .map(String::strip)
-                .containsExactly(token("'web-*'", "AAAA", 2999).strip(), "# onlink-token-1 revoked " + JOB + " job-*");
+                .containsExactly(
+                        token("'web-*'", "AAAA", 2999).strip(),
+                        "# onlink-token-1 revoked " + JOB + " job-* without-id");
     }
 
     @ParameterizedTest

@@ -76,6 +76,8 @@ public final class ResetCommand {
         if (isDefault && Service.isInstalled()) {
             Programs.run("systemctl", "disable", "--now", Service.NAME).orThrow("stop the service");
         }
+        Tokens tokens = new Tokens(call, AgentClient.at(agent));
+        tokens.warnOfConnections();
         // Docker's network goes before its bridge.
         boolean undone = !isDefault || Undo.runAll(call.out());
         if (!isDefault && Undo.exist()) {
@@ -94,9 +96,7 @@ public final class ResetCommand {
             HostFiles.delete(file);
             call.out().println("removed: " + file);
         }
-        new Tokens(call, AgentClient.at(agent))
-                .usableHere()
-                .forEach(line -> call.out().println("kept: " + line));
+        tokens.usableHere().forEach(line -> call.out().println("kept: " + line));
         AuthorityDirectory authority = AuthorityDirectory.usual(call);
         if (authority.exists()) {
             call.out()

@@ -61,6 +61,12 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
             Granting granting = session.granting();
             NodeKeyPair key = granting.newKey(new SecureRandom());
             if (client.isPresent()) {
+                if (granting.isRemovedGroup(wish.name())) {
+                    throw new ExitException(
+                            ExitException.NO_PERMISSION,
+                            "the group " + wish.name() + " was removed; to use it again, run on the authority's host:"
+                                    + " onlink token create '" + wish.name() + "'");
+                }
                 Holder pool = granting.pool(wish.name(), wish.subnets());
                 return sign(session, granting.groupHost(pool, client.get(), key.key()), key);
             }

@@ -139,6 +139,12 @@ public final class Granting {
         return list.outdated.stream().anyMatch(named(name));
     }
 
+    /** Returns whether {@code onlink remove} has ended this group, and {@link #choosePool} has not listed it again. */
+    public boolean isRemovedGroup(String group) {
+        return isOutdated(group)
+                || list.revoked.stream().anyMatch(one -> one.grant().name().equals(group));
+    }
+
     /** Returns the names of the members and of the valid grants. */
     Set<String> names() {
         return Stream.concat(mesh.members().stream(), list.valid.stream())

@@ -108,12 +108,12 @@ record AuthorizedKeys(Path file, PrintStream err) {
         Undo.note("authorized_keys", undoScript());
     }
 
-    /** Returns a shell script that turns Onlink's lines into empty comments. A purge runs it without Java. */
+    /** Returns a shell script that turns Onlink's keys into empty comments. A purge runs it without Java. */
     String undoScript() {
         return """
                 export LC_ALL=C
                 file=%s
-                [ ! -e "$file" ] || grep -ab ' %s ' "$file" | while IFS= read -r found; do
+                [ ! -e "$file" ] || grep -ab '^[^#].* %s ' "$file" | while IFS= read -r found; do
                   line=${found#*:}
                   printf "%%-${#line}s" '#' | dd of="$file" bs=1 seek="${found%%%%:*}" conv=notrunc status=none || exit
                 done""".formatted(Problem.word(file.toString()), JoinToken.MARK);

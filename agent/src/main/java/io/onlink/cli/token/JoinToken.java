@@ -34,6 +34,7 @@ record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optio
     static final String VARIABLE = "JOIN_TOKEN_ID";
 
     private static final String REVOKED = "# " + MARK + " revoked ";
+    private static final String WITHOUT_ID = " without-id";
     private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"";
     private static final Pattern LINE = Pattern.compile(
             "(?s)(?!#)(?<options>(?:[^\\s\"]++|" + QUOTED + ")++)\\s+(?<type>\\S+)\\s+(?<key>\\S+)\\s*(?<comment>.*)");
@@ -61,7 +62,12 @@ record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optio
 
     /** Returns the comment that takes the place of this token's line when the token is revoked. */
     String revocation() {
-        return REVOKED + summary.id() + " " + summary.group();
+        return REVOKED + summary.id() + " " + summary.group() + (passesId ? "" : WITHOUT_ID);
+    }
+
+    /** Returns whether the line is the {@link #revocation} of a token of this group that did not pass its ID. */
+    static boolean isRevocationWithoutId(String line, String group) {
+        return isRevocationOf(line, group) && line.strip().endsWith(WITHOUT_ID);
     }
 
     /** Returns whether the line is the {@link #revocation} of a token that has this ID or group. */
@@ -69,8 +75,8 @@ record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optio
         if (!line.startsWith(REVOKED)) {
             return false;
         }
-        String[] names = line.substring(REVOKED.length()).strip().split(" ", 2);
-        return names[0].equalsIgnoreCase(word) || names[names.length - 1].equals(word);
+        String[] names = line.substring(REVOKED.length()).strip().split(" ", 3);
+        return names[0].equalsIgnoreCase(word) || (names.length > 1 && names[1].equals(word));
     }
 
     /** Returns the token on this line, or nothing if the line has another key or a comment. */

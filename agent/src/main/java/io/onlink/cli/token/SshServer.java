@@ -9,8 +9,6 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +34,7 @@ record SshServer(List<String> settings) {
                 .toList();
     }
 
-    /** Returns the TCP port that the settings give for this IPv4 address, or else 22. Only a login proves it. */
+    /** Returns the TCP port that the settings give for this IPv4 address, or else in general. Only a login proves it. */
     int port(String address) {
         for (String socket : values("listenaddress")) {
             String[] words = socket.split("[: ]", -1);
@@ -44,7 +42,7 @@ record SshServer(List<String> settings) {
                 return Integer.parseInt(words[1]);
             }
         }
-        return 22;
+        return values("port").isEmpty() ? 22 : Integer.parseInt(values("port").get(0));
     }
 
     /** Returns the public host keys, beginning with the shortest, because clouds limit the size of user data. */
@@ -64,26 +62,6 @@ record SshServer(List<String> settings) {
         }
         keys.sort(Comparator.comparingInt(key -> key.base64().length()));
         return keys;
-    }
-
-    /** Returns the time zone in which sshd reads a local time. That zone is the host's, whatever TZ this user has. */
-    static ZoneId zone() {
-        Path local = Path.of("/etc/localtime");
-        if (!Files.exists(local)) {
-            return ZoneOffset.UTC;
-        }
-        // The file can be a copy, so its name does not tell the zone.
-        for (String name : ZoneId.getAvailableZoneIds()) {
-            Path known = Path.of("/usr/share/zoneinfo", name);
-            try {
-                if (known.toFile().length() == Files.size(local) && Files.mismatch(known, local) == -1) {
-                    return ZoneId.of(name);
-                }
-            } catch (IOException unreadable) {
-                break;
-            }
-        }
-        return ZoneId.systemDefault();
     }
 
     /** Returns whether the text is an IPv4 address that a link of this host has. */

@@ -11,7 +11,6 @@ import io.onlink.cli.grant.ThisHost;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.report.TokenSummary;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
@@ -51,23 +50,32 @@ final class TokenCheck {
         if (grants ? token.isForAnyHost() : token.asksForGroup()) {
             return outdated(summary, "it was made for a mesh " + (grants ? "without" : "with") + " grants");
         }
-        if (grants && token.asksForGroup() && isPoolFull(token, new AuthorityDirectory(authority))) {
-            return Optional.of(Code.TOKEN
-                    .note(summary.title() + " admits no further host, because its pool is full")
-                    .advise("for a larger pool, run: onlink token create '" + summary.group() + "' --subnet PREFIX"));
+        if (grants && token.asksForGroup()) {
+            Optional<Problem> ofGroup = faultOfGroup(token, new AuthorityDirectory(authority));
+            if (ofGroup.isPresent()) {
+                return ofGroup;
+            }
         }
         return token.pin().isEmpty()
                 ? Optional.empty()
                 : faultOfPin(summary, token.pin().get(), SshServer.read());
     }
 
-    private boolean isPoolFull(JoinToken token, AuthorityDirectory authority) {
-        PrintStream err = System.err;
-        try (GrantSession session = GrantSession.open(authority, AgentClient.at(config.location()), err)) {
+    private Optional<Problem> faultOfGroup(JoinToken token, AuthorityDirectory authority) {
+        TokenSummary summary = token.summary();
+        try (GrantSession session = GrantSession.open(authority, AgentClient.at(config.location()), keys.err())) {
             Granting granting = session.granting();
-            return granting.isFull(granting.pool(token.summary().group(), token.pool()));
+            if (granting.isRemovedGroup(summary.group())) {
+                return outdated(summary, "its group was removed");
+            } else if (granting.isFull(granting.pool(summary.group(), token.pool()))) {
+                return Optional.of(Code.TOKEN
+                        .note(summary.title() + " admits no further host, because its pool is full")
+                        .advise("for a larger pool, run: onlink token create '" + summary.group()
+                                + "' --subnet PREFIX"));
+            }
+            return Optional.empty();
         } catch (ConfigException | ExitException | IllegalArgumentException unknown) {
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -45,7 +45,7 @@ public final class TokenGate {
                         : token.summary().id().equals(id))
                 .toList();
         if (candidates.isEmpty()) {
-            return id.isEmpty() && lines.stream().noneMatch(line -> JoinToken.isRevocationOf(line, group));
+            return id.isEmpty() && lines.stream().noneMatch(line -> JoinToken.isRevocationWithoutId(line, group));
         }
         return candidates.stream().anyMatch(token -> !token.summary().hasExpired(now));
     }

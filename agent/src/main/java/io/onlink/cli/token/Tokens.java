@@ -174,6 +174,19 @@ public final class Tokens {
         }
     }
 
+    /** Says how to end the connections that could invite into this host's next mesh, after its tokens are erased. */
+    public void warnOfConnections() {
+        try {
+            if (all().stream().anyMatch(token -> !token.passesId())) {
+                call.out()
+                        .println("warning: an SSH connection that is still open with a join token could fetch"
+                                + " invitations to this host's next mesh. " + END_CONNECTIONS);
+            }
+        } catch (ExitException unreadable) {
+            // The caller reports that with usableHere.
+        }
+    }
+
     /** Names the tokens of all members, and the connections, with which a removed host could fetch the next key. */
     public void warnOfThief(String removed) {
         List<String> lines = new ArrayList<>(usableHere());

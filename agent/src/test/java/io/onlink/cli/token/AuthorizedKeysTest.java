@@ -90,6 +90,16 @@ class AuthorizedKeysTest {
     }
 
     @Test
+    void purgeKeepsTheRevocationsThatRefuseOpenConnections() throws Exception {
+        String revocation = "# onlink-token-1 revoked 63c1dd95 web-* without-id\n";
+        write(revocation);
+
+        assertThat(Programs.shell(keys.undoScript()).status()).isZero();
+
+        assertThat(keys.lines()).containsExactly(revocation);
+    }
+
+    @Test
     void programThatAppendsMeanwhileLosesNoLine() throws Exception {
         write("");
         CompletableFuture<Programs.Result> other = CompletableFuture.supplyAsync(

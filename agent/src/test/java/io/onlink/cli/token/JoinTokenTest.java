@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TimeZone;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,11 +90,13 @@ class JoinTokenTest {
             [::]:2222,0.0.0.0:2222            | 2222
             10.0.0.1:2200,192.0.2.1:2222      | 2222
             192.0.2.1:2222 rdomain management | 2222
-            10.0.0.1:2200                     | 22
+            10.0.0.1:2200                     | 2022
             """)
     void trialTakesThePortOfItsAddress(String sockets, int port) {
-        SshServer server = new SshServer(
-                Stream.of(sockets.split(",", -1)).map("listenaddress "::concat).toList());
+        SshServer server = new SshServer(("port 2022," + sockets)
+                .replace(",", "\nlistenaddress ")
+                .lines()
+                .toList());
 
         assertThat(server.port("192.0.2.1")).isEqualTo(port);
     }
