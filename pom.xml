@@ -215,7 +215,7 @@
             <forkedProcessExitTimeoutInSeconds>60</forkedProcessExitTimeoutInSeconds>
             <!-- These tests mostly wait for agents, so four at once keep two processors busy. -->
             <forkCount>4</forkCount>
-            <!-- Starts the longest tests early: those in the package monitoring, and lab.Tunnel*. -->
+            <!-- Starts the longest tests early: those in the package monitoring, lab.Writing* and lab.Tunnel*. -->
             <runOrder>reversealphabetical</runOrder>
           </configuration>
         </plugin>

@@ -3,6 +3,8 @@ package io.onlink.cli;
 import static java.util.stream.Collectors.joining;
 
 import io.onlink.cli.call.Command;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Generates the table in docs/reference/commands.md. */
 public final class CommandsTable {
@@ -10,6 +12,15 @@ public final class CommandsTable {
 
     public static String markdown() {
         return "| command | what it does | flags |\n|---|---|---|\n" + rows("onlink", CommandTable.root(config -> 0));
+    }
+
+    /** Returns the words of each command, such as "key save". */
+    public static List<String> names() {
+        return CommandTable.root(config -> 0).subcommands().stream()
+                .flatMap(command -> command.subcommands().isEmpty()
+                        ? Stream.of(command.name())
+                        : command.subcommands().stream().map(one -> command.name() + " " + one.name()))
+                .toList();
     }
 
     private static String rows(String words, Command command) {

@@ -113,7 +113,7 @@ public final class Netns implements AutoCloseable {
     }
 
     /** Connects the tunl0 links of all hosts to a bridge, so that overlay packets pass between the hosts. */
-    public void joinTunnels() {
+    void joinTunnels() {
         String bridge = tag + "-u";
         run("ip", "-n", bridge, "link", "add", "br1", "type", "bridge");
         run("ip", "-n", bridge, "link", "set", "br1", "up");

@@ -34,7 +34,7 @@ record SshServer(List<String> settings) {
                 .toList();
     }
 
-    /** Returns the TCP port that the settings give for this IPv4 address, or else in general. Only a login proves it. */
+    /** Returns the TCP port that the settings give for this IPv4 address, or else the general one. */
     int port(String address) {
         for (String socket : values("listenaddress")) {
             String[] words = socket.split("[: ]", -1);

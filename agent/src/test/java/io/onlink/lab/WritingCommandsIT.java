@@ -1,11 +1,10 @@
-package io.onlink.cli;
+package io.onlink.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.cli.call.Command;
-import io.onlink.lab.Netns;
+import io.onlink.cli.CommandsTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,9 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A command that changes something ends with 0 only if the state that the user asked for exists. The resource {@code
- * changing-commands.txt} has the cases, and explains its columns. They run as real commands against real agents.
+ * writing-commands.txt} has the cases, and explains its columns. They run as real commands against real agents.
  */
-class ChangingCommandsIT {
+class WritingCommandsIT {
     private static final List<String> CASES = List.of("typo", "nothing", "stopped", "twice", "repeat");
 
     private static final List<String> CHANGE_NOTHING = List.of(
@@ -89,7 +87,7 @@ class ChangingCommandsIT {
 
     static List<Story> stories() throws IOException {
         List<Story> stories = new ArrayList<>();
-        try (InputStream in = ChangingCommandsIT.class.getResourceAsStream("/changing-commands.txt")) {
+        try (InputStream in = WritingCommandsIT.class.getResourceAsStream("/writing-commands.txt")) {
             String table = new String(in.readAllBytes(), UTF_8).replaceAll("\n +", " ");
             for (String line : table.lines().toList()) {
                 if (line.startsWith("== ")) {
@@ -102,19 +100,10 @@ class ChangingCommandsIT {
         return stories;
     }
 
-    private static Stream<String> names(Command command) {
-        if (command.subcommands().isEmpty()) {
-            return Stream.of(command.name());
-        }
-        return command.subcommands().stream().map(one -> command.name() + " " + one.name());
-    }
-
     @Test
     void everyCommandHasARowForEachCase() throws IOException {
         List<Row> rows = stories().stream().flatMap(one -> one.rows.stream()).toList();
-        List<String> commands = CommandTable.root(config -> 0).subcommands().stream()
-                .flatMap(ChangingCommandsIT::names)
-                .toList();
+        List<String> commands = CommandsTable.names();
 
         List<String> missing = commands.stream()
                 .filter(command -> !CHANGE_NOTHING.contains(command) && !EXCEPTIONS.contains(command))
@@ -123,7 +112,7 @@ class ChangingCommandsIT {
                         .map(kind -> command + ": " + kind))
                 .toList();
 
-        assertThat(missing).as("rows that changing-commands.txt lacks").isEmpty();
+        assertThat(missing).as("rows that writing-commands.txt lacks").isEmpty();
         assertThat(commands).containsAll(CHANGE_NOTHING).containsAll(EXCEPTIONS);
     }
 
