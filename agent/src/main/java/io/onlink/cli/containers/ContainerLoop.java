@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * out the processes that have ended.
  */
 final class ContainerLoop {
-    private static final Duration RESYNC = Duration.ofSeconds(90);
+    private static final Duration RESYNC = Duration.ofMinutes(2);
 
     /** The loop looks again after this time while the runtime fails, or while containers outlast their runtime. */
     private static final Duration RETRY = Duration.ofSeconds(2);
