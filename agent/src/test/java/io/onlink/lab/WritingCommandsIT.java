@@ -51,7 +51,7 @@ class WritingCommandsIT {
 
     /** This script gives a host a copy of /etc, with another home for root and without the machine's own secrets. */
     private static final String CREATE = """
-            mkdir -p "$0"/run "$0"/lib/root "$0"/../shared && cp -a /etc "$0" && cd "$0"/etc &&
+            mkdir -p "$0"/run "$0"/lib/root "$0"/../work && cp -a /etc "$0" && cd "$0"/etc &&
             rm -rf onlink ssh containers && mkdir ssh &&
             sed -i '/^root:/s,[^:]*:[^:]*$,/var/lib/root:/bin/sh,' passwd""";
 
@@ -59,7 +59,7 @@ class WritingCommandsIT {
     private static final String ENTER = """
             mount --bind "$0"/etc /etc && mount --bind "$0"/run /run && mount --bind "$0"/lib /var/lib &&
             { [ ! -e /usr/bin/podman ] || mount --bind /dev/null /usr/bin/podman; } &&
-            hostname "$1" && cd "$0"/../shared &&
+            hostname "$1" && cd "$0"/../work &&
             exec env -i PATH="$2:/usr/sbin:/usr/bin:/sbin:/bin" bash -o pipefail -c "$3"
             """;
 

@@ -122,7 +122,7 @@ public record Invocation(
         return overSsh("", host);
     }
 
-    /** The same with options for ssh, each of which ends with a space. */
+    /** Like {@link #overSsh(String)}, with options for ssh. Each option ends with a space. */
     public String overSsh(String options, String host) {
         String user = environment.getOrDefault("SUDO_USER", "root");
         return "ssh " + options + Problem.word(user) + "@" + host + (user.equals("root") ? "" : " sudo") + " onlink ";
