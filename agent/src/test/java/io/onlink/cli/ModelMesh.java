@@ -131,7 +131,8 @@ final class ModelMesh implements AutoCloseable {
     /** Does to the authority's list what {@code token create} does. That command needs an SSH host key. */
     void listGroup(String group) {
         AgentClient agent = AgentClient.at(new AgentLocation(directory, state.path(), "tunl0"));
-        try (GrantSession session = GrantSession.open(new AuthorityDirectory(authority), agent, System.err)) {
+        PrintStream err = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
+        try (GrantSession session = GrantSession.open(new AuthorityDirectory(authority), agent, err)) {
             session.granting().choosePool(group, List.of());
             var unused = session.commit();
         } catch (IllegalArgumentException noRoom) {
