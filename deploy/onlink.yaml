@@ -19,6 +19,10 @@ forward-rules: true
 wireguard: auto
 relay: auto
 
+# Prometheus reads the metrics and the list of hosts here. So can anyone else who reaches this port.
+# Without this line, they are served on loopback only.
+http: node-ip:5115
+
 # 'onlink key rotate' and 'onlink remove' may change the mesh key.
 # Set this to false if Ansible or another tool writes the key file: it would give new hosts a retired key.
 accept-keys: true
@@ -74,9 +78,6 @@ accept-keys: true
 
 # Whether to run without a key file. Any host that reaches the gossip port can then change this host's routes.
 #insecure: false
-
-# The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.
-#http: 127.0.0.1:5115
 
 # Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, only the worst ones have.
 # auto is 128.

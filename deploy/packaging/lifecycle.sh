@@ -62,7 +62,7 @@ print_advice() {
         [ ! -e "$file" ] || echo "onlink: $file hides a file of this package; see 'Switch to the package' in /usr/share/doc/onlink/docs/install.md"
     done
     [ -e /etc/onlink/key ] ||
-        echo "onlink: next, run 'onlink init' on the first host of a mesh, or 'onlink join' on every other host"
+        echo "onlink: next, start from a seed list as /usr/share/doc/onlink/README.md shows, or run 'onlink init' or 'onlink join'"
 }
 
 before_removal() {

@@ -10,6 +10,7 @@ import io.onlink.base.log.Journal;
 import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Streams;
+import io.onlink.cli.system.RunMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,18 +81,19 @@ public final class OnlinkCommand {
             return Help.answer(command, path, first, all, streams);
         }
         String name = words.get(0);
-        Command subcommand = command.subcommand(name).orElseThrow(() -> unknown(command, path, name));
+        Command subcommand = command.subcommand(name).orElseThrow(() -> unknown(command, path, name, environment));
         return run(subcommand, path + " " + name, words.subList(1, words.size()), environment);
     }
 
-    private static ExitException unknown(Command parent, String path, String name) {
+    private static ExitException unknown(Command parent, String path, String name, Map<String, String> environment) {
         List<String> names = parent.subcommands().stream().map(Command::name).toList();
         String advice = switch (parent.name().equals(path) ? name : "") {
-            case "stop", "quit", "exit", "shutdown", "down", "kill" -> "; to stop the agent: onlink leave";
-            case "start", "up" -> "; to start the service: systemctl start onlink";
-            case "restart", "reload" -> "; to restart the service: systemctl restart onlink";
+            case "stop", "quit", "exit", "shutdown", "down", "kill" ->
+                "; " + RunMode.of(environment).stop();
+            case "start", "up" -> "; " + RunMode.of(environment).start();
+            case "restart", "reload" -> "; " + RunMode.of(environment).restart();
             case "get", "show" -> "; to see the settings: onlink config";
-            case "log", "logs" -> "; to see the log: journalctl -u onlink";
+            case "log", "logs" -> "; " + RunMode.of(environment).log();
             default -> Suggestions.suggest(name, names);
         };
         String help = path.replace("onlink", "onlink help");

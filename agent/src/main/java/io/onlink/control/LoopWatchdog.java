@@ -28,7 +28,11 @@ public final class LoopWatchdog {
     private final int maxChecks;
     private final Map<String, Integer> checks = new ConcurrentSkipListMap<>(Map.of(ROUTES, 0));
 
-    public LoopWatchdog(Duration resync) {
+    private final String restartCommand;
+
+    /** Only an agent of the systemd service has a command for its restart. */
+    public LoopWatchdog(Duration resync, boolean isService) {
+        this.restartCommand = isService ? "systemctl restart onlink" : "";
         this.maxChecks = (int) (MAX_RESYNCS * resync.toSeconds() + EXTRA_SECONDS) / CHECK_SECONDS;
     }
 
@@ -48,7 +52,7 @@ public final class LoopWatchdog {
                 .filter(thread -> thread.getValue() > maxChecks)
                 .map(thread -> Code.LOOP_HANGS
                         .error(thread.getKey() + " hangs: no pass for more than " + maxChecks * CHECK_SECONDS + " s")
-                        .run("restart the agent (a restart changes no route)", "systemctl restart onlink"))
+                        .run("restart the agent (a restart changes no route)", restartCommand))
                 .toList();
     }
 }

@@ -346,9 +346,7 @@ public final class MeshApi implements Subsystem {
                         name + " is dead: its routes were removed at "
                                 + member.deadSince().orElseThrow());
             case SILENT ->
-                Response.text(
-                        504,
-                        "the agent of " + name + " is silent; run 'systemctl status onlink' on " + member.address());
+                Response.text(504, "the agent of " + name + " is silent; run 'onlink status' on " + member.address());
             case CHOOSING -> Response.text(409, name + " has no subnet yet; run 'onlink status' there");
             default ->
                 Response.text(

@@ -39,7 +39,6 @@ final class TargetsPage {
 
     /** For {@code onlink monitoring}: a line with the URL of this agent's list, and a line for each warning. */
     static Response source(List<MemberStatus> members) {
-
         MemberStatus self = members.stream()
                 .filter(member -> member.kind() == MemberStatus.Kind.SELF)
                 .findFirst()
@@ -47,7 +46,8 @@ final class TargetsPage {
         if (self.httpPort() == 0) {
             return Response.text(
                     409,
-                    "this host serves no metrics at its node IP; to turn them on for the mesh before you repeat this command, run: onlink set http="
+                    "this host serves no metrics at its node IP, which needs the setting http (the flag --http)."
+                            + " To turn them on for the mesh before you repeat this command, run: onlink set http="
                             + Listen.METRICS);
         }
         StringBuilder text =

@@ -57,6 +57,7 @@ import io.onlink.feature.rotation.protocol.Self;
 import io.onlink.feature.services.LocalServices;
 import io.onlink.feature.services.Services;
 import io.onlink.host.preflight.AccessGap;
+import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -145,7 +146,8 @@ public final class Daemon {
         this.platform = platform;
         this.renumber = renumber;
         this.control = new RunControl(config, version, events);
-        this.watchdog = new LoopWatchdog(config.resync());
+        this.watchdog =
+                new LoopWatchdog(config.resync(), ConfigFileCheck.credentials().isPresent());
         this.metrics = new AgentMetrics(version.version(), version.revision(), config.metricsPeerSeries());
         this.passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
         this.subsystems = new Subsystems(resources, metrics);

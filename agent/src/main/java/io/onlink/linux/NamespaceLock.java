@@ -77,8 +77,7 @@ public final class NamespaceLock implements AutoCloseable {
         LibC.close(fd);
         if (bound == -Errno.EADDRINUSE) {
             throw new KernelException(
-                    "an agent is already running on this host; see 'onlink status'. To stop the service: systemctl stop onlink",
-                    Errno.name(Errno.EADDRINUSE));
+                    "an agent is already running on this host; see 'onlink status'", Errno.name(Errno.EADDRINUSE));
         }
         throw NetlinkSocket.exception("bind the unix socket " + NAME, bound);
     }

@@ -625,8 +625,9 @@ class NewHostTest {
             assertThat(agent.request()).startsWith("GET /livez");
         }
         assertThat(printed(err))
-                .isEqualTo("onlink: an agent with other settings is running on this host; stop it first: onlink"
-                        + " leave\n");
+                .startsWith("onlink: an agent with other settings is running on this host, and 'onlink set'")
+                .contains("to stop the agent, ")
+                .doesNotContain("leave");
         assertThat(file("b/onlink.yaml")).doesNotExist();
     }
 

@@ -288,7 +288,8 @@ class OnlinkCommandTest {
         assertThat(printed(err).lines())
                 .hasSize(2)
                 .containsOnly("onlink: no agent is running at " + directory
-                        + "; start it with 'systemctl start onlink', or give its --run-dir");
+                        + "; to start the agent, run 'onlink agent' with the flags that it needs, or give its"
+                        + " --run-dir");
     }
 
     @Test
@@ -299,8 +300,9 @@ class OnlinkCommandTest {
         assertThat(run("status", "--check", "--run-dir", directory.toString())).isEqualTo(69);
         assertThat(printed(err).lines())
                 .hasSize(2)
-                .containsOnly("onlink: no agent is running at " + directory + "; this host has no settings yet: start a"
-                        + " mesh with 'onlink init', join one with 'onlink join', or give its --run-dir");
+                .containsOnly("onlink: no agent is running at " + directory + "; this host has no settings yet: run"
+                        + " 'onlink agent' with a seed list, start a mesh with 'onlink init', or join one with"
+                        + " 'onlink join', or give its --run-dir");
     }
 
     @ParameterizedTest
@@ -387,8 +389,8 @@ class OnlinkCommandTest {
             assertThat(agent.pages()).hasSize(1);
         }
         assertThat(printed(err))
-                .isEqualTo(
-                        "onlink: the running agent is older than this command; restart it: systemctl restart onlink\n");
+                .isEqualTo("onlink: the running agent is older than this command; to restart the agent, stop it"
+                        + " with Ctrl-C or SIGTERM, and run its command again\n");
     }
 
     @Test
@@ -524,7 +526,8 @@ class OnlinkCommandTest {
         assertThat(printed(err)).isEqualTo("""
                         onlink: there is no command 'stauts'; did you mean status?
                         'onlink help' lists all commands
-                        onlink: there is no command 'stop'; to stop the agent: onlink leave
+                        onlink: there is no command 'stop'; to stop the agent, press Ctrl-C in its \
+                        terminal, or send it SIGTERM
                         'onlink help' lists all commands
                         onlink: there is no command 'wireguard'
                         'onlink help' lists all commands

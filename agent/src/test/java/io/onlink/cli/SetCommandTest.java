@@ -119,7 +119,7 @@ class SetCommandTest {
             set metrics=true        | 78 | onlink set http=node-ip:5115
             unset                   | 78 | give the key
             get encrypt             | 64 | onlink config
-            restart                 | 64 | systemctl restart onlink
+            restart                 | 64 | to restart the agent
             """)
     void fileStaysAsItIs(String line, int status, String text) {
         assertThat(run(line)).as(printed()).isEqualTo(status);

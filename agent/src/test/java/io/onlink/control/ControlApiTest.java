@@ -28,7 +28,7 @@ class ControlApiTest {
     private static final Status GOOD =
             new Status(true, true, 2, 2, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
 
-    private final LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(1));
+    private final LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(1), true);
 
     @Test
     void aHangingLoopFailsBothHealthPages() throws Exception {

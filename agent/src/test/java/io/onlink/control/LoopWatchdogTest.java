@@ -11,7 +11,7 @@ class LoopWatchdogTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 30, 3600})
     void onlyAHangingLoopIsReported(int resync) {
-        LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(resync));
+        LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(resync), true);
         pass(watchdog, 3 * resync + 115);
         assertThat(watchdog.problems()).isEmpty();
         pass(watchdog, 10);
@@ -26,7 +26,7 @@ class LoopWatchdogTest {
 
     @Test
     void anotherThreadIsWatchedOnceItHasRun() {
-        LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(30));
+        LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(30), true);
         watchdog.passed("the encryption thread");
         pass(watchdog, 215);
         watchdog.passed(LoopWatchdog.ROUTES);

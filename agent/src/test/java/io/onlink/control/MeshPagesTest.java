@@ -113,7 +113,7 @@ class MeshPagesTest {
         assertThat(MeshApi.whyNotAsked("h7", dead(7)))
                 .isEqualTo(Response.text(504, "h7 is dead: its routes were removed at 2026-01-31T12:00:00Z"));
         assertThat(MeshApi.whyNotAsked("h6", member(6, Kind.SILENT, PREFER, 0)))
-                .isEqualTo(Response.text(504, "the agent of h6 is silent; run 'systemctl status onlink' on 192.0.2.6"));
+                .isEqualTo(Response.text(504, "the agent of h6 is silent; run 'onlink status' on 192.0.2.6"));
         assertThat(MeshApi.whyNotAsked("h4", member(4, Kind.ALIVE, Set.of(), -1)))
                 .isEqualTo(Response.text(
                         409, "h4 runs Onlink 0.3.0, which cannot be asked; run 'onlink status' there, or upgrade it"));

@@ -206,8 +206,7 @@ class StartIT extends OnHosts {
     void secondAgentOnTheHostDoesNotStart() throws Exception {
         net.agent(1);
         net.awaitLog(1, "connected to the mesh");
-        String refused =
-                "an agent is already running on this host; see 'onlink status'. To stop the service: systemctl stop onlink\n";
+        String refused = "an agent is already running on this host; see 'onlink status'\n";
         assertThat(ended("", GOOD)).isEqualTo("69: " + refused);
         String other = work.resolve("other").toString();
         assertThat(net.ended(

@@ -306,7 +306,12 @@ public record Config(
 
         /** Whether it comes from a flag or the environment, so that the file has no effect on it. */
         public boolean overridesFile() {
-            return origin.startsWith("flag --") || origin.startsWith("environment ");
+            return isFlag() || origin.startsWith("environment ");
+        }
+
+        /** Whether it comes from the command line. */
+        public boolean isFlag() {
+            return origin.startsWith("flag --");
         }
 
         /** The values as environment variables. */

@@ -119,7 +119,7 @@ public final class HostCommands {
         Optional<Setting> only = call.values(Options.KEY).isEmpty()
                 ? Optional.empty()
                 : Optional.of(HostSettings.setting(call.value(Options.KEY, "")));
-        Config config = call.config();
+        Config config = new ConfigReader().read(AgentLookup.flags(call), call.environment());
         Map<String, Object> settings = new LinkedHashMap<>();
         for (Config.Effective line : config.effective()) {
             if (only.orElse(line.setting()) == line.setting()) {
@@ -174,8 +174,15 @@ public final class HostCommands {
         return Stream.concat(off, failing).sorted().distinct().toList();
     }
 
+    /** Returns the settings for which {@code onlink doctor} checks the host. */
+    public static Config checkedSettings(Invocation call) throws ConfigException, ExitException {
+        // For these two settings, --fix gives the service more rights. So no agent may choose them.
+        List<String> flags = AgentLookup.flags(call, Setting.CNI, Setting.FAST_PATH);
+        return new ConfigReader().readWithAnySubnet(flags, call.environment());
+    }
+
     public static int doctor(Invocation call) throws ConfigException, ExitException {
-        Config config = new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
+        Config config = checkedSettings(call);
         boolean json = call.wantsJson();
         boolean flag = call.has(Options.OPEN_FIREWALL);
         Questions questions = json ? question -> "" : Questions.atTerminal(call.streams(), false);

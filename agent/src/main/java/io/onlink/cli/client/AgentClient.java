@@ -9,6 +9,7 @@ import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Tree;
 import io.onlink.base.inet.Ip;
 import io.onlink.cli.client.ControlClient.Reply;
+import io.onlink.cli.system.RunMode;
 import io.onlink.control.UserPages;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
@@ -378,7 +379,8 @@ public final class AgentClient {
 
     private static String refusal(Reply reply) {
         return reply.status() == NOT_FOUND
-                ? "the running agent is older than this command; restart it: systemctl restart onlink"
+                ? "the running agent is older than this command; "
+                        + RunMode.of(System.getenv()).restart()
                 : reply.body().stripTrailing();
     }
 

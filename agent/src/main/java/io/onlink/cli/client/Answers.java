@@ -9,6 +9,7 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.control.InvitationPage;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +44,14 @@ public final class Answers {
                             .flatMap(parts -> Setting.ofKey(parts[0]).stream()
                                     .map(setting -> new Config.Effective(setting, parts[2], parts[1])))
                             .toList());
+        }
+
+        /** Returns the agent's flags and variables, each as {@code --key=value}. */
+        public List<String> flags() {
+            return lines.stream()
+                    .filter(Config.Effective::overridesFile)
+                    .map(line -> line.setting().flag() + "=" + Problem.printable(line.value()))
+                    .toList();
         }
 
         /** Checks the values like those of a user. The file only gives the result its name, and is not read. */

@@ -21,6 +21,7 @@ import io.onlink.cli.system.HostFirewall;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.NetworkManagers;
 import io.onlink.cli.system.ResolverService;
+import io.onlink.cli.system.RunMode;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.core.status.Code;
@@ -99,7 +100,9 @@ final class NewHost {
     void check(Config config) throws ExitException {
         if (AgentClient.at(config.location()).isRunning()) {
             throw ExitException.unavailable(
-                    "an agent with other settings is running on this host; stop it first: onlink leave");
+                    "an agent with other settings is running on this host, and 'onlink set' changes them."
+                            + " This command needs a stopped agent; "
+                            + RunMode.of(call.environment()).stop());
         }
         Optional<String> unfit = service ? Service.objection(config) : Optional.empty();
         if (unfit.isPresent()) {
@@ -159,7 +162,7 @@ final class NewHost {
         AgentLocation agent = config.location();
         boolean runs = restarting || AgentClient.at(agent).isRunning();
         if (!runs && !service) {
-            out.println("Start the agent, which runs until Ctrl-C or 'onlink leave':");
+            out.println("Start the agent, which runs until Ctrl-C:");
             out.println("    onlink agent"
                     + (settings.file().equals(ConfigReader.DEFAULT_FILE)
                             ? ""

@@ -22,6 +22,7 @@ import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.cli.system.Openings;
 import io.onlink.cli.system.ResolverService;
+import io.onlink.cli.system.RunMode;
 import io.onlink.cli.system.Runtimes;
 import io.onlink.cli.system.Service;
 import io.onlink.cli.system.ServiceAccess;
@@ -138,7 +139,25 @@ public final class SetCommand {
     private int run() throws ConfigException, ExitException {
         outcome.put("changes", List.of());
         HostSettings settings = new HostSettings(call);
-        checkPlace(settings);
+        RunMode mode = RunMode.of(call.environment());
+        if (mode == RunMode.POD) {
+            refuseInPod();
+        }
+        boolean readOnly = mode == RunMode.CONTAINER && !Files.isWritable(settings.file());
+        if (!readOnly) {
+            settings.checkPermission();
+        }
+        List<String> keys = Stream.concat(
+                        assignments.stream().map(one -> one.setting().key()), changes.keySet().stream())
+                .toList();
+        AgentFlags flags =
+                AgentClient.at(call.location()).settings().map(AgentFlags::new).orElse(null);
+        if (flags != null && flags.decideOn(keys) && mode != RunMode.SERVICE) {
+            changeFlags(flags, mode);
+            return call.written(0);
+        } else if (readOnly || !settings.exist()) {
+            throw withoutFile(settings.file(), readOnly);
+        }
         SettingsLock lock = SettingsLock.take(
                 settings.file(), SettingsLock.PATIENCE, call.streams().err());
         Interruption interruption = new Interruption(call.streams().err());
@@ -149,31 +168,60 @@ public final class SetCommand {
         return call.written(0);
     }
 
-    private void checkPlace(HostSettings settings) throws ConfigException, ExitException {
-        if ("true".equals(call.environment().get(Setting.KUBERNETES.variable()))) {
-            resolveAssignments(() -> new ConfigReader().readWithAnySubnet(call.flags(), call.environment()));
-            if (changes.containsKey(Setting.NODE_NAME.key())) {
-                throw ExitException.config(
-                        "node-name: a pod has the name of its Node; register the Node under another name");
-            }
-            StringBuilder command = new StringBuilder("kubectl -n kube-system set env daemonset/onlink");
-            for (Map.Entry<String, List<String>> change : changes.entrySet()) {
-                command.append(' ')
-                        .append(Problem.word(HostSettings.setting(change.getKey())
-                                        .variable()
-                                + (change.getValue().isEmpty() ? "-" : "=" + String.join(",", change.getValue()))));
-            }
+    private void refuseInPod() throws ConfigException, ExitException {
+        resolveAssignments(() -> new ConfigReader().readWithAnySubnet(call.flags(), call.environment()));
+        if (changes.containsKey(Setting.NODE_NAME.key())) {
             throw ExitException.config(
-                    "a pod gets its settings from the DaemonSet; change your chart's values, or run: " + command);
+                    "node-name: a pod has the name of its Node; register the Node under another name");
         }
-        if (call.isInImage() && !Files.isWritable(settings.file())) {
-            throw ExitException.config("this container cannot write " + settings.file()
-                    + "; edit the file on the host, and restart the container");
+        StringBuilder command = new StringBuilder("kubectl -n kube-system set env daemonset/onlink");
+        for (Map.Entry<String, List<String>> change : changes.entrySet()) {
+            command.append(' ')
+                    .append(Problem.word(HostSettings.setting(change.getKey()).variable()
+                            + (change.getValue().isEmpty() ? "-" : "=" + String.join(",", change.getValue()))));
         }
-        settings.checkPermission();
-        if (!settings.exist()) {
-            throw ExitException.config(settings.file()
-                    + " has no settings yet; start a mesh with 'onlink init', or join one with 'onlink join'");
+        throw ExitException.config(
+                "a pod gets its settings from the DaemonSet; change your chart's values, or run: " + command);
+    }
+
+    private ExitException withoutFile(Path file, boolean readOnly) {
+        if (readOnly) {
+            return ExitException.config(
+                    "this container cannot write " + file + "; edit the file on the host, and restart the container");
+        }
+        // A repeated flag adds to a list.
+        String flags = assignments.stream()
+                .filter(one -> !one.operator().equals("-"))
+                .map(one -> " " + Problem.word(one.setting().flag() + "=" + String.join(",", one.values())))
+                .collect(Collectors.joining());
+        return ExitException.config(file + " has no settings yet, and no agent runs. If this host's agent has flags, "
+                + (flags.isEmpty() ? "change them at its next start" : "start it with" + flags)
+                + "\nFor a new host, " + HostSettings.WAYS_IN);
+    }
+
+    /** Checks the change as for a file, and prints the command line that has it. */
+    private void changeFlags(AgentFlags flags, RunMode mode) throws ConfigException, ExitException {
+        Config before = flags.config();
+        resolveAssignments(() -> before);
+        AgentFlags changed = flags.with(changes);
+        Config after = changed.config();
+        if (changes.isEmpty() && assignments.isEmpty()) {
+            SettingsAdvice.commonChanges(after, out);
+        } else if (before.differences(after).isEmpty()) {
+            out.println(after.nodeName() + " already has these settings");
+            if (!call.has(Options.BRIEF)) {
+                adviseOnOthers(before, after);
+            }
+        } else {
+            SettingsAdvice.likelyMistakes(before, after).forEach(text -> out.println("warning: " + text));
+            check(before, after, false).forEach(problem -> out.println("note: " + problem));
+            if (!new Rollout(call, after, assignments)
+                    .meshWide(before.differences(after).stream())
+                    .isEmpty()) {
+                out.println("note: the other hosts need the same change");
+            }
+            throw ExitException.config("the agent of " + before.nodeName() + " has flags, which no command can change. "
+                    + changed.advice(mode));
         }
     }
 

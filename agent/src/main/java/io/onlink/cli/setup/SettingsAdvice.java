@@ -11,11 +11,13 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.system.Runtimes;
+import io.onlink.cli.system.Service;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +50,7 @@ final class SettingsAdvice {
         if (!config.names()) {
             out.println("For names such as " + config.nodeName() + NodeName.DOMAIN + ", run: onlink set names=true");
         }
-        if (!config.dns() && config.has(Family.IPV4)) {
+        if (!config.dns() && config.has(Family.IPV4) && Service.reads(Path.of(config.text(Setting.CONFIG)))) {
             out.println("For DNS in containers, run: onlink set dns=true");
         }
         if (config.encrypt() != Config.Encrypt.REQUIRE) {

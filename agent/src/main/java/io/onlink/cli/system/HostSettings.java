@@ -26,6 +26,10 @@ import java.util.stream.Stream;
 
 /** The settings that {@code onlink init} and {@code onlink join} write for a new host. */
 public final class HostSettings {
+    /** The advice for a host without settings. */
+    public static final String WAYS_IN =
+            "run 'onlink agent' with a seed list, start a mesh with 'onlink init', or join one with 'onlink join'";
+
     private static final String HEAD =
             "# Settings of this host's Onlink agent. All others have defaults: onlink agent --help\n";
 
@@ -133,6 +137,10 @@ public final class HostSettings {
 
     /** Whether the file has settings. The Debian package installs one that has only comments. */
     public boolean exist() throws ExitException {
+        return existIn(file);
+    }
+
+    static boolean existIn(Path file) throws ExitException {
         return !Files.notExists(file)
                 && !HostFiles.read(file)
                         .lines()

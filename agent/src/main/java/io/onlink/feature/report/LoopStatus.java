@@ -171,9 +171,9 @@ public final class LoopStatus implements Subsystem {
         Problem problem = Code.PEER_SILENT
                 .error(peer.name() + ": " + PeerStatus.describe(state))
                 .about(peer.name())
-                .advise(
-                        "check the host " + peer.hostAddress()
-                                + ", and run 'systemctl status onlink' there; if its agent runs, it may be overloaded, or a firewall may drop the gossip port, UDP or TCP");
+                .advise("check the host " + peer.hostAddress()
+                        + ", and run 'onlink status' there; if its agent runs, it may be overloaded,"
+                        + " or a firewall may drop the gossip port, UDP or TCP");
         return state == Silence.REACHABLE ? problem.asNote() : problem;
     }
 }

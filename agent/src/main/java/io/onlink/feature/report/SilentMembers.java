@@ -118,7 +118,7 @@ public final class SilentMembers {
                         .error("this host has no route to " + name + ", whose agent is silent; older hosts still"
                                 + " reach it")
                         .about(name)
-                        .advise("run 'systemctl status onlink' on " + name + "; if its agent runs, a firewall may drop"
+                        .advise("run 'onlink status' on " + name + "; if its agent runs, a firewall may drop"
                                 + " the gossip port, UDP or TCP"));
             }
         });

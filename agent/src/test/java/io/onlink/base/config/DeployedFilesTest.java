@@ -39,9 +39,28 @@ class DeployedFilesTest {
     }
 
     @Test
+    void readmeHasTheSettingsOfTheExample() throws IOException {
+        String readme = Files.readString(Path.of("..", "README.md"));
+        Stream<String> shown =
+                readme.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1").lines();
+
+        assertThat(settings(shown))
+                .contains("masquerade: true", "http: node-ip:5115", "seed:")
+                .containsExactlyInAnyOrderElementsOf(
+                        settings(Files.readAllLines(DEPLOY.resolve("onlink.yaml")).stream()));
+    }
+
+    /** Each user has seeds of their own, so only that key counts. */
+    private static List<String> settings(Stream<String> lines) {
+        return lines.map(line -> line.replaceFirst(" *#.*", "").replaceFirst("^seed: .*", "seed:"))
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    @Test
     void seedsAloneGetTheLinesOfTheExample() throws Exception {
         List<String> lines = Files.readAllLines(DEPLOY.resolve("onlink.yaml")).stream()
-                .filter(line -> line.matches("(?!seed)[a-z].*"))
+                .filter(line -> line.matches("(?!seed|http)[a-z].*"))
                 .toList();
         assertThatThrownBy(() -> FreshHost.reader().read(List.of("--config=/dev/null", "--seed=172.16.0.1"), Map.of()))
                 .isInstanceOfSatisfying(

@@ -33,6 +33,10 @@ final class ExampleFile {
                 wireguard: auto
                 relay: auto
 
+                # Prometheus reads the metrics and the list of hosts here. So can anyone else who reaches this port.
+                # Without this line, they are served on loopback only.
+                http: node-ip:5115
+
                 # 'onlink key rotate' and 'onlink remove' may change the mesh key.
                 # Set this to false if Ansible or another tool writes the key file: it would give new hosts a retired key.
                 accept-keys: true
@@ -45,6 +49,7 @@ final class ExampleFile {
                 + Arrays.stream(Setting.values())
                         .filter(setting -> setting.inFile()
                                 && setting != Setting.SEED
+                                && setting != Setting.HTTP
                                 && setting.recommended().isEmpty())
                         .map(ExampleFile::entry)
                         .collect(Collectors.joining());
