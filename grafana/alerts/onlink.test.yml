@@ -138,12 +138,30 @@ tests:
           - exp_labels: { severity: 'critical', job: 'onlink', instance: 'a' }
             exp_annotations:
               summary: 'The Onlink agent on a host does not answer.'
-              description: 'a has not answered for 5 minutes. Its routes stay, but new hosts are not reached from there. If the host is down, its subnet is unreachable. First: systemctl status onlink'
+              description: >-
+                a has not answered for 5 minutes. Its routes stay, but new hosts are not reached from there. If the
+                host is down, its subnet is unreachable. If it is gone for good, run "onlink forget a" on a member.
+                First: systemctl status onlink
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
     promql_expr_test:
       - eval_time: 10m
         expr: 'count(ALERTS{alertname!="OnlinkAgentDown"})'
         exp_samples: []
+  - name: OnlinkAgentDown advises no forget for a target without a host's name
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="192.0.2.1:5115"}', values: '1x4 0x60' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: OnlinkAgentDown
+        exp_alerts:
+          - exp_labels: { severity: 'critical', job: 'onlink', instance: '192.0.2.1:5115' }
+            exp_annotations:
+              summary: 'The Onlink agent on a host does not answer.'
+              description: >-
+                192.0.2.1:5115 has not answered for 5 minutes. Its routes stay, but new hosts are not reached from
+                there. If the host is down, its subnet is unreachable. First: systemctl status onlink
+              runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
   - name: OnlinkAgentDown fires in a second mesh, and nothing else
     interval: 30s
     input_series:

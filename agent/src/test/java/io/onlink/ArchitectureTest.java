@@ -360,6 +360,7 @@ class ArchitectureTest {
                         "Doctor",
                         "DrainCommand",
                         "EncryptionThread",
+                        "Farewell",
                         "KeyJob",
                         "NamespaceLock",
                         "PingCommands",

@@ -343,13 +343,21 @@ final class CommandTable {
                         It names the join tokens with which a thief could fetch the new key. Revoke those first.
                         $ onlink remove c
                         $ onlink remove c --keep-key"""),
-                new Command("forget", CHANGE, with(PLACE, Options.YES, Options.APPROVER), KeyCommands::forget, """
-                        Forget all hosts that are gone.
-                        Lists the hosts that have lost their routes without leaving. When you confirm, they raise no alert \
-                        and do not stop 'onlink key rotate'. They keep the mesh key and can return; for a stolen host, use 'onlink remove'.
+                new Command(
+                        "forget",
+                        CHANGE,
+                        with(PLACE, Options.GONE, Options.YES, Options.APPROVER),
+                        KeyCommands::forget,
+                        """
+                        Forget hosts that are gone for good.
+                        Without a name, lists all hosts that have lost their routes without leaving. When you confirm, \
+                        they raise no alert and do not stop 'onlink key rotate'. They keep the mesh key and can \
+                        return; for a stolen host, use 'onlink remove'.
+                        $ onlink forget b c
                         $ onlink forget"""),
                 new Command("reset", CHANGE, with(CLEANUP, Options.YES), ResetCommand::run, """
                         Leave the mesh for good, and delete this host's settings, key and state.
+                        Tells the other hosts, also if the agent is stopped. If none answers, it says so first.
                         Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes. \
                         Refuses while containers need the network or the name server.
                         $ onlink reset"""),

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +50,7 @@ final class KeysApi {
         if (mesh == null) {
             return Response.text(503, "this host has not joined the mesh yet; see 'onlink status'");
         }
-        if (mesh.hasAuthority() && request.matches("(plan/.*|describe/.*|gone)/" + KnownNode.NONE)) {
+        if (mesh.hasAuthority() && request.matches("(plan/.*|describe/.*|gone.*)/" + KnownNode.NONE)) {
             return Response.text(
                     409,
                     "this mesh has an authority, which has to sign this; run the command on the authority's host, or add --authority DIR");
@@ -73,6 +74,7 @@ final class KeysApi {
      * first job: what would change   second job: the change
      * plan/HOW/SIGNED                rotate/ID/APPROVAL
      * gone/SIGNED                    forget/ID/APPROVAL
+     * gone/NAME,NAME/SIGNED          forget/ID/APPROVAL
      * describe/NAME/SIGNED           remove/NAME/THEN/APPROVAL
      * </pre>
      *
@@ -90,6 +92,10 @@ final class KeysApi {
             return (host, out) -> host.rotate(planned, words[2], out);
         } else if (request.matches("gone/(-|signed)")) {
             return Coordinator::listGone;
+        } else if (request.matches("gone/(?:" + NAME + ",)*+" + NAME + "/(-|signed)")) {
+            List<NodeName> names =
+                    Stream.of(words[1].split(",", -1)).map(NodeName::new).toList();
+            return (host, out) -> host.listNamed(names, out);
         } else if (request.matches("forget/[^/]+/" + APPROVAL)) {
             Transcript listed = jobs.getOrDefault(words[1], new Transcript());
             return (host, out) -> host.forget(listed, words[2], out);

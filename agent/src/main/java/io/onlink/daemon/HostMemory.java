@@ -17,38 +17,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides which of the things that earlier runs have stored still hold for this one. */
 final class HostMemory {
-    static final Path MACHINE_ID = Path.of("/etc/machine-id");
-
     private static final Logger LOG = LoggerFactory.getLogger(HostMemory.class);
 
     private final Config config;
     private final FactsFile facts;
     private final StateDirectory disk;
-    private final Optional<String> machineId;
+    private final Path machineId;
     private final List<Seed> invited;
 
     HostMemory(Config config, StateDirectory disk, Path machineId) {
         this.config = config;
         this.disk = disk;
         this.facts = new FactsFile(disk);
-        this.machineId = read(machineId);
+        this.machineId = machineId;
         this.invited = facts.get(Fact.SEED, Seed::parse);
-    }
-
-    /** See machine-id(5). Images have an empty file, or the word "uninitialized". */
-    private static Optional<String> read(Path machineId) {
-        try {
-            return Optional.of(Files.readString(machineId).strip()).filter(id -> id.matches("[0-9a-f]{32}"));
-        } catch (IOException none) {
-            return Optional.empty();
-        }
     }
 
     StateDirectory directory() {
@@ -61,11 +49,8 @@ final class HostMemory {
 
     /** Whether the state directory was written on this machine, and is no copy from another one. */
     boolean isSameMachine(Ipv4 nodeIp) {
-        return machineId.isPresent() && facts.get(Fact.MACHINE).equals(machine(nodeIp));
-    }
-
-    private List<String> machine(Ipv4 nodeIp) {
-        return machineId.map(id -> FactsFile.hash(id + " " + nodeIp)).stream().toList();
+        List<String> machine = FactsFile.machine(machineId, nodeIp);
+        return !machine.isEmpty() && facts.get(Fact.MACHINE).equals(machine);
     }
 
     /** Whether {@code onlink join} has added seeds for this run. */
@@ -87,7 +72,7 @@ final class HostMemory {
 
     /** All checks have passed, and the agent has claimed its subnets. */
     void started(Ipv4 nodeIp, NodeKey key) {
-        facts.keep(Fact.MACHINE, machine(nodeIp));
+        facts.keep(Fact.MACHINE, FactsFile.machine(machineId, nodeIp));
         facts.keep(Fact.NEW_KEY, List.of());
         NodeKeyFile.settle(disk, config.nodeName(), key);
     }

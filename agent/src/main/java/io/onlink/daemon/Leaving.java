@@ -1,8 +1,10 @@
 package io.onlink.daemon;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.http.Response;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.UnreachableRoutes;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystems;
 import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.path.PathSubsystem;
@@ -32,6 +34,11 @@ final class Leaving {
 
     /** Leaves the mesh and removes this host's routes. */
     static Response member(Startup startup, Subsystems subsystems, Daemon.Joined mesh, Reconciler reconciler) {
+        Config config = startup.config();
+        boolean untold = mesh.membership().isAlone()
+                && !startup.register().members().isEmpty()
+                && !config.ephemeral()
+                && !config.kubernetes();
         // From now on, no new container or VM may get an address from this host's subnet.
         subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
         startup.memory().leave(startup.keys().keyring());
@@ -46,7 +53,12 @@ final class Leaving {
         subsystems.find(FastPath.class).ifPresent(FastPath::close);
         Response response = withdraw(reconciler);
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
-        return response;
+        if (!untold) {
+            return response;
+        }
+        String warning = Problem.untold(
+                config.nodeName(), Problem.HEARS_NO_MEMBER, config.authority().isPresent());
+        return Response.text(response.status(), response.body().strip() + "\n" + warning);
     }
 
     static Response withoutSubnet(Kernel kernel, Subsystems subsystems) throws KernelException {

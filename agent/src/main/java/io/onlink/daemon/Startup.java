@@ -113,7 +113,7 @@ public record Startup(
         ListFile<String> fingerprints = ListFile.fingerprints(disk);
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         KeyReloader keys = shared.subsystems().add(keys(config, disk, proofs, shared));
-        HostMemory memory = new HostMemory(config, disk, HostMemory.MACHINE_ID);
+        HostMemory memory = new HostMemory(config, disk, FactsFile.MACHINE_ID);
         memory.returnWith(keys.keyring());
         Ipv4 nodeIp = host.nodeIp(memory.seeds());
         NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(disk, config.nodeName());

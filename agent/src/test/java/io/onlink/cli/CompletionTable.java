@@ -45,7 +45,9 @@ final class CompletionTable {
             if (!option.label().isEmpty()) {
                 cases.put(
                         option.name().isEmpty() ? name : option.name(),
-                        HOSTS.contains(option) ? "_onlink_hosts" : print(values(option)));
+                        HOSTS.contains(option)
+                                ? "_onlink_hosts"
+                                : option.equals(Options.GONE) ? "_onlink_gone" : print(values(option)));
             }
         }
     }

@@ -321,7 +321,7 @@ class GrantLifeTest {
         assertThat(mesh.token("web-*", address(1)).status()).isZero();
 
         die("db-1");
-        assertThat(mesh.token("web-*", address(2)).err()).contains("db-1 is gone", "'onlink forget'");
+        assertThat(mesh.token("web-*", address(2)).err()).contains("db-1 is gone", "'onlink forget db-1'");
         leave("db-1");
         assertThat(mesh.token("web-*", address(2)).status()).isZero();
     }
@@ -573,7 +573,7 @@ class GrantLifeTest {
 
         assertThat(run("invite c " + address(1) + " --authority " + mesh.authority)
                         .err())
-                .contains("run 'onlink forget --authority " + mesh.authority + "'\n");
+                .contains("run 'onlink forget b --authority " + mesh.authority + "'\n");
     }
 
     @ParameterizedTest

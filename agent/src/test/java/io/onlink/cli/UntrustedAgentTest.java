@@ -152,7 +152,13 @@ class UntrustedAgentTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"remove b, remove bb 192.0.2.3 - NO 0", "key rotate, remove b 192.0.2.2 - NO 0", "forget, rotate 1 a b"
+    @CsvSource({
+        "remove b, remove bb 192.0.2.3 - NO 0",
+        "key rotate, remove b 192.0.2.2 - NO 0",
+        "forget, rotate 1 a b",
+        "forget b, 'forget 1 b,c'",
+        "forget b, forget 1 bb",
+        "forget b.c, forget 1 b-c"
     })
     void authoritySignsNoOtherOrder(String command, String statement) throws IOException {
         assertThat(run(command, JOB, "s" + statement)).startsWith("69: ").contains("is not expected");

@@ -44,9 +44,6 @@ class WritingCommandsIT {
             "status",
             "token list");
 
-    /** These commands change something, and have no rows yet. */
-    private static final List<String> EXCEPTIONS = List.of("cleanup", "forget", "leave", "reset");
-
     private static final String HOSTS = "abc";
 
     /** This script gives a host a copy of /etc, with another home for root and without the machine's own secrets. */
@@ -106,14 +103,14 @@ class WritingCommandsIT {
         List<String> commands = CommandsTable.names();
 
         List<String> missing = commands.stream()
-                .filter(command -> !CHANGE_NOTHING.contains(command) && !EXCEPTIONS.contains(command))
+                .filter(command -> !CHANGE_NOTHING.contains(command))
                 .flatMap(command -> CASES.stream()
                         .filter(kind -> rows.stream().noneMatch(row -> row.kind.equals(kind) && row.tests(command)))
                         .map(kind -> command + ": " + kind))
                 .toList();
 
         assertThat(missing).as("rows that writing-commands.txt lacks").isEmpty();
-        assertThat(commands).containsAll(CHANGE_NOTHING).containsAll(EXCEPTIONS);
+        assertThat(commands).containsAll(CHANGE_NOTHING);
     }
 
     @Tag("netns")

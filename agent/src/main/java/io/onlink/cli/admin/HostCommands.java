@@ -18,6 +18,7 @@ import io.onlink.cli.containers.ContainersDaemon;
 import io.onlink.cli.query.AgentLookup;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.query.ExpectedHost;
 import io.onlink.cli.query.RootFiles;
 import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFiles;
@@ -199,7 +200,13 @@ public final class HostCommands {
     }
 
     public static int cleanup(Invocation call) throws ConfigException, ExitException {
-        return cleanup(call.location());
+        AgentLocation agent = call.location();
+        int status = cleanup(agent);
+        Optional<ExpectedHost> host = ExpectedHost.find(call, AgentClient.at(agent));
+        if (host.isPresent()) {
+            call.streams().err().println("onlink: " + host.get().warning("the agent is stopped"));
+        }
+        return status;
     }
 
     static int cleanup(AgentLocation agent) throws ExitException {

@@ -55,7 +55,7 @@ public final class KeyCommands {
             return message;
         }
         return message.replaceAll(
-                "'(onlink (forget|key rotate|remove [^']+))'( on the authority's host)?",
+                "'(onlink (forget[^']*|key rotate|remove [^']+))'( on the authority's host)?",
                 "'$1 --authority " + Matcher.quoteReplacement(Problem.word(directory)) + "'");
     }
 
@@ -190,8 +190,14 @@ public final class KeyCommands {
 
     public static int forget(Invocation call) throws ConfigException, ExitException {
         boolean yes = call.has(Options.YES);
+        List<NodeName> names;
+        try {
+            names = call.values(Options.GONE).stream().map(NodeName::new).toList();
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config("forget: give the names of hosts; " + e.getMessage());
+        }
         KeyCommands commands = new KeyCommands(call);
-        KeyJob.Result listed = commands.run(KeyJob.planForgetting(commands.signs()));
+        KeyJob.Result listed = commands.run(KeyJob.planForgetting(names, commands.signs()));
         if (listed.statement().isPresent()) {
             if (!yes && !commands.confirm("Forget these hosts?")) {
                 throw new ExitException(1, "nothing was changed; to forget these hosts, confirm or add --yes");
@@ -211,7 +217,7 @@ public final class KeyCommands {
         if (job.statement().equals(Optional.of(Transcript.HOSTS_ARE_GONE))
                 && call.streams().terminal()
                 && !call.has(Options.YES)) {
-            KeyJob.Result listed = run(KeyJob.planForgetting(signs()));
+            KeyJob.Result listed = run(KeyJob.planForgetting(List.of(), signs()));
             if (listed.statement().isPresent() && confirm("Forget these hosts, and go on without them?")) {
                 forget(listed);
                 return run(request);

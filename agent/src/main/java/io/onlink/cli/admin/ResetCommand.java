@@ -10,7 +10,10 @@ import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.call.Questions;
 import io.onlink.cli.client.AgentClient;
+import io.onlink.cli.client.Printout;
 import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.cli.query.AgentWait;
+import io.onlink.cli.query.ExpectedHost;
 import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
@@ -19,6 +22,7 @@ import io.onlink.cli.system.Service;
 import io.onlink.cli.system.Undo;
 import io.onlink.cli.token.Tokens;
 import io.onlink.core.state.StateFile;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.access.BootScript;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,14 +68,8 @@ public final class ResetCommand {
             throw ExitException.unavailable(String.join("\nonlink: ", obstacles)
                     + "\nNothing was changed. To leave the mesh at once, run: onlink leave");
         }
-        if (!call.has(Options.YES)
-                && !Questions.atTerminal(call.streams(), false)
-                        .confirm("Leave the mesh, and delete this host's settings and its copy of the mesh key?")) {
-            throw new ExitException(
-                    1, "nothing was changed; to leave the mesh and delete this host's settings and key, add --yes");
-        }
-        // If an agent runs but does not answer, the cleanup says so.
-        AgentClient.at(agent).leaveIfRunning().ifPresent(answer -> answer.print(call.out()));
+        confirm(call, "Leave the mesh, and delete this host's settings and its copy of the mesh key?");
+        leave(call, AgentClient.at(agent));
 
         if (isDefault && Service.isInstalled()) {
             Programs.run("systemctl", "disable", "--now", Service.NAME).orThrow("stop the service");
@@ -108,6 +106,40 @@ public final class ResetCommand {
             deleteIfEmpty(settings.file().resolveSibling(""));
         }
         return call.written(undone ? 0 : ExitException.UNAVAILABLE);
+    }
+
+    private static void confirm(Invocation call, String question) throws ExitException {
+        if (!call.has(Options.YES)
+                && !Questions.atTerminal(call.streams(), false).confirm(question)) {
+            throw new ExitException(
+                    1, "nothing was changed; to leave the mesh and delete this host's settings and key, add --yes");
+        }
+    }
+
+    /** Tells the other hosts, with or without an agent. If that is impossible, the user can still keep the key. */
+    private static void leave(Invocation call, AgentClient agent) throws ExitException {
+        ExpectedHost host = ExpectedHost.find(call, agent).orElse(null);
+        String obstacle = "";
+        if (host != null && agent.isRunning()) {
+            var unused = AgentWait.until(() -> agent.contact() != AgentClient.Contact.UNKNOWN, Farewell.PATIENCE);
+            obstacle = agent.contact() == AgentClient.Contact.CONNECTED ? "" : Problem.HEARS_NO_MEMBER;
+        } else if (host != null) {
+            try {
+                Farewell.announce(host.config());
+                call.out().println("told the other hosts that " + host.config().nodeName() + " leaves");
+            } catch (ExitException e) {
+                obstacle = e.text();
+            }
+        }
+        if (host != null && !obstacle.isEmpty()) {
+            call.streams().err().println("onlink: " + host.warning(obstacle));
+            confirm(call, "Delete the settings and the key, although the other hosts are not told?");
+        }
+        // If an agent runs but does not answer, the cleanup says so.
+        Optional<Printout> answer = agent.leaveIfRunning();
+        if (answer.isPresent() && obstacle.isEmpty()) {
+            answer.get().print(call.out());
+        }
     }
 
     /** systemd makes the state directory a link. */

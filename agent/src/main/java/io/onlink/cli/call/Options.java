@@ -125,6 +125,7 @@ public final class Options {
     public static final Option BRIEF = optional("--brief", "", "Say nothing about other hosts and invitations.");
     public static final Option MEMBER =
             required("", "NAME", "The name of the host. With grants, also a group such as 'web-*'.");
+    public static final Option GONE = optional("", "NAME...", "The hosts. Default: all that are gone.");
     public static final Option GRANT = required("", "FILE", "The grant file.");
     public static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
 

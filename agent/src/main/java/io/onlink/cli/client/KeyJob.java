@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -69,8 +70,15 @@ public record KeyJob(String words, String statement) {
         return new KeyJob("revoke/" + removal.toString().replace(' ', '/'), "");
     }
 
-    public static KeyJob planForgetting(boolean signs) {
-        return new KeyJob("gone" + signing(signs), "forget .+");
+    /** Without names, the job lists all hosts that are gone. An agent up to 0.7.0 lacks the job with names. */
+    public static KeyJob planForgetting(List<NodeName> hosts, boolean signs) {
+        if (hosts.isEmpty()) {
+            return new KeyJob("gone" + signing(signs), "forget .+");
+        }
+        String named = hosts.stream().map(host -> Pattern.quote(host.text())).collect(Collectors.joining("|"));
+        return new KeyJob(
+                "gone/" + hosts.stream().map(NodeName::text).collect(Collectors.joining(",")) + signing(signs),
+                "forget [0-9]+ (?:(?:" + named + ")(?:,|$))++");
     }
 
     public static KeyJob forget(UUID plan, String approval) {

@@ -51,7 +51,8 @@ final class FreeSpace {
                     mesh.isLive(member.name())
                             ? "the member " + member.name() + " has the address " + address + "; check the address"
                             : member.name() + " is gone, and is expected back at " + address
-                                    + "; if it is gone for good, run 'onlink forget' on the authority's host");
+                                    + "; if it is gone for good, run 'onlink forget " + member.name()
+                                    + "' on the authority's host");
         }
         boolean ownsOverlay = config.isSet(Setting.OVERLAY_CIDR) && config.overlayUnreachable();
         boolean inMesh = ownsOverlay

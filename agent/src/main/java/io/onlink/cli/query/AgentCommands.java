@@ -200,7 +200,10 @@ public final class AgentCommands {
     /** If the location is uncertain, this fails: the wrong agent might leave. */
     public static int leave(Invocation call) throws ConfigException, ExitException {
         AgentLocation agent = call.location();
-        new AgentClient(agent, () -> "remove its routes with 'onlink cleanup', or give its --run-dir")
+        new AgentClient(
+                        agent,
+                        () -> "'onlink reset' leaves for good without it. Otherwise remove its routes with"
+                                + " 'onlink cleanup', or give its --run-dir")
                 .leave()
                 .print(call.out());
         if (agent.isDefault() && Service.state("UnitFileState").equals("enabled")) {

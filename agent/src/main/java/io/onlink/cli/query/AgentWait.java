@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -86,6 +87,12 @@ public final class AgentWait {
             last = objections.get();
         }
         return last;
+    }
+
+    /** Returns whether the condition is met within the time. */
+    public static boolean until(BooleanSupplier condition, Duration limit) {
+        return untilNone(() -> condition.getAsBoolean() ? List.of() : List.of(false), limit)
+                .isEmpty();
     }
 
     private Progress firstAnswer(long start) throws ExitException {

@@ -196,7 +196,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 Risk.Kind.HOSTS_OFF,
                 !mesh.off.isEmpty() && (stopsEncrypting || newAuthority || narrower),
                 "the change may cut off hosts that are off: " + Problem.some(mesh.off)
-                        + "; start them first, or run 'onlink forget'"
+                        + "; start them first, or run '" + Problem.forget(mesh.off) + "'"
                         + (before.authority().isPresent() ? " on the authority's host" : ""));
         boolean nat = before.sharedNat() || mesh.peers.stream().anyMatch(Advertisement::isBehindSharedNat);
         mesh.carriers.stream()

@@ -7,6 +7,7 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
  * <p>The agent and {@code onlink join} both write it, so each write reads the file again and replaces one fact.
  */
 public final class FactsFile {
+    public static final Path MACHINE_ID = Path.of("/etc/machine-id");
+
     private static final StateFile FILE = StateFile.FACTS;
 
     private static final int MAX_BYTES = 64 * 1024;
@@ -111,6 +114,19 @@ public final class FactsFile {
         return pair.size() == 2 && pair.get(0).equals(nodeIp)
                 ? Optional.of(pair.get(1)).filter(Ipv4::isUnicast)
                 : Optional.empty();
+    }
+
+    /**
+     * Returns the value of {@link Fact#MACHINE} for this machine, or none if it has no id. See machine-id(5). Images
+     * have an empty file, or the word "uninitialized".
+     */
+    public static List<String> machine(Path machineId, Ipv4 nodeIp) {
+        try {
+            String id = Files.readString(machineId).strip();
+            return id.matches("[0-9a-f]{32}") ? List.of(hash(id + " " + nodeIp)) : List.of();
+        } catch (IOException none) {
+            return List.of();
+        }
     }
 
     /** For a fact that is only compared: 32 hexadecimal digits. */

@@ -81,6 +81,12 @@ public final class NodeKeyFile {
         return readFile(FILE, directory, stored -> true);
     }
 
+    /** Returns the host's name in the last run of the agent. */
+    public static Optional<String> name(Path directory) throws IOException {
+        return FILE.read(directory, MAX_BYTES, bytes -> ListFile.decode(FILE.fileName(), bytes, line -> line))
+                .flatMap(lines -> lines.stream().skip(1).findFirst());
+    }
+
     private static Optional<NodeKeyPair> readFile(StateFile file, Path directory, Predicate<String> name)
             throws IOException {
         return file.read(

@@ -24,6 +24,9 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
     public static final String COPY_KEY =
             "After a key change by hand, run 'onlink key save' on a member and copy its key file";
 
+    /** A reason for {@link #untold}. */
+    public static final String HEARS_NO_MEMBER = "the agent hears none of them";
+
     private static final int MAX_NAMED = 5;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
@@ -63,6 +66,20 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
     public static String some(List<?> names) {
         String more = names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "";
         return names.stream().limit(MAX_NAMED).map(Object::toString).collect(Collectors.joining(", ", "", more));
+    }
+
+    /** Returns the command that forgets these hosts. For more than five, it has no names, and lists them itself. */
+    public static String forget(List<?> hosts) {
+        return hosts.size() > MAX_NAMED
+                ? "onlink forget"
+                : hosts.stream().map(Object::toString).collect(Collectors.joining(" ", "onlink forget ", ""));
+    }
+
+    /** Returns the warning of {@code reset}, {@code leave} and {@code cleanup} if no member learns of the leave. */
+    public static String untold(Object self, String reason, boolean hasGrants) {
+        return "warning: the other hosts are not told that " + self + " leaves: " + reason
+                + "\nThey expect it back. If it leaves for good, run this on "
+                + (hasGrants ? "the authority's host" : "a member") + ": " + forget(List.of(self));
     }
 
     public Problem about(Object peer) {

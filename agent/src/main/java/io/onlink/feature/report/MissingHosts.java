@@ -77,7 +77,8 @@ record MissingHosts(Status status, Collection<Advertisement> known, Map<NodeName
     private Problem gone(List<NodeName> gone, boolean forgetsHere) {
         boolean one = gone.size() == 1;
         String forGood = one ? "if it is gone for good" : "if they are gone for good";
-        String forget = forGood + ", run 'onlink forget'" + (forgetsHere ? "" : " on the authority's host");
+        String forget =
+                forGood + ", run '" + Problem.forget(gone) + "'" + (forgetsHere ? "" : " on the authority's host");
         boolean lostAll = known.stream().allMatch(Advertisement::isEphemeral);
         if (lostAll && one) {
             return Code.ISOLATED
@@ -92,7 +93,7 @@ record MissingHosts(Status status, Collection<Advertisement> known, Map<NodeName
         }
         Problem note =
                 Code.HOSTS_GONE.note(Problem.some(gone) + (one ? " is" : " are") + " gone without leaving the mesh");
-        return forgetsHere ? note.run(forGood, "onlink forget") : note.advise(forget);
+        return forgetsHere ? note.run(forGood, Problem.forget(gone)) : note.advise(forget);
     }
 
     /** One silent agent has probably stopped. If all of several are silent, the cause is probably on this host. */

@@ -64,7 +64,7 @@ class MissingHostsTest {
             b-ephemeral       | c   | \\[error this host has lost c, its only lasting peer
             b                 | c d | \\[note c, d are gone
             ''                | c   | \\[error .*network has failed, or c is down; check this host's network
-            ''                | b c | \\[error .*cut off: b, c; check this host's network.*onlink forget
+            ''                | b c | \\[error .*cut off: b, c; check this host's network.*onlink forget b c
             d-ephemeral       | b c | \\[error .*lost all its lasting peers
             b-silent c-silent | ''  | \\[error this host hears no other agent
             b-silent          | ''  | \\[]

@@ -129,8 +129,8 @@ class RosterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            true  | if it is gone for good: onlink forget
-            false | if it is gone for good, run 'onlink forget' on the authority's host
+            true  | if it is gone for good: onlink forget b
+            false | if it is gone for good, run 'onlink forget b' on the authority's host
             """)
     void withGrantsOnlyTheAuthoritysHostGetsTheCommandToForget(boolean signsHere, String advice) {
         roster = new Roster(Claims.one("a 192.0.2.1 10.42.1.0/24"), register, true, () -> signsHere, true);

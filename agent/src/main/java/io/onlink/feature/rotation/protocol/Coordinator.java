@@ -112,7 +112,12 @@ public final class Coordinator {
      * that list from {@code out}.
      */
     public void listGone(Transcript out) {
-        new Forget(parts, out).list();
+        listNamed(List.of(), out);
+    }
+
+    /** Does the same for only these hosts, which may still have routes. It fails if one is unknown or alive. */
+    public void listNamed(List<NodeName> names, Transcript out) {
+        new Forget(parts, out).list(names);
     }
 
     /**

@@ -1,10 +1,12 @@
 package io.onlink.feature.rotation.protocol;
 
+import io.onlink.base.error.Suggestions;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.status.Problem;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
@@ -12,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -31,15 +35,15 @@ final class Forget {
     /**
      * Finds the hosts that have stopped answering without leaving the mesh, and proposes them to the user for
      * {@code onlink forget}. The other members are asked for such hosts too, because some may have vanished before this
-     * host joined.
+     * host joined. With {@code names}, it proposes only those hosts.
      */
-    void list() {
+    void list(List<NodeName> names) {
         List<Host> asked = members().filter(host -> host.obstacle().isEmpty()).toList();
         Signed question = parts.orders()
                 .sign(Order.newBuilder()
                         .setRecipients(
                                 OrderCodec.hash(asked.stream().map(Host::name).toList())));
-        parts.orders().send(asked, host -> question, Planning.PATIENCE, this::propose);
+        parts.orders().send(asked, host -> question, Planning.PATIENCE, receipts -> propose(names, receipts));
     }
 
     /** Returns this host and the other members of the mesh, except for the members that have stopped answering. */
@@ -48,7 +52,7 @@ final class Forget {
                 Stream.of(parts.self().host()), parts.hosts().all().stream().filter(host -> !host.isGone()));
     }
 
-    private void propose(Map<NodeName, Receipt> receipts) {
+    private void propose(List<NodeName> names, Map<NodeName, Receipt> receipts) {
         NavigableMap<NodeName, String> gone = new TreeMap<>();
         receipts.forEach((witness, receipt) ->
                 OrderCodec.names(receipt.getOthers()).forEach(name -> gone.put(name, witness + " remembers it")));
@@ -60,20 +64,66 @@ final class Forget {
                         "it was "
                                 + node.address().map(address -> "at " + address).orElse(HostAddress.BEHIND_NAT)));
         Stream.concat(members(), parts.hosts().refused().stream()).forEach(host -> gone.remove(host.name()));
-        if (gone.isEmpty()) {
+        List<NodeName> silent = silent().toList();
+        if (!names.isEmpty()) {
+            silent.forEach(name -> gone.put(name, "its agent is silent"));
+            if (!checkNames(names, gone.keySet())) {
+                return;
+            }
+            gone.keySet().retainAll(names);
+        }
+        if (!gone.isEmpty()) {
+            out.say("These hosts are gone:\n" + Planning.list(gone));
+        } else if (names.isEmpty()) {
             out.say("No host is gone.");
+        }
+        if (names.isEmpty() && !silent.isEmpty()) {
+            out.say("Hosts with a silent agent count only if you name them: '" + Problem.forget(silent) + "'");
+        }
+        if (gone.isEmpty()) {
             out.end();
             return;
         }
-        out.say("These hosts are gone:\n" + Planning.list(gone));
         out.propose(new Forgetting(
                 parts.hosts().forgettings.nextNumber(),
                 gone.keySet().stream().limit(HostRegister.MAX_HOSTS).toList(),
                 KnownNode.NONE));
     }
 
+    /** Returns the members that still have their routes, although gossip does not hear their agents. */
+    private Stream<NodeName> silent() {
+        return members().filter(host -> host.state() == Host.State.SILENT).map(Host::name);
+    }
+
+    /** Ends the job with an error, and returns false, if a name is unknown or belongs to a host whose agent runs. */
+    private boolean checkNames(List<NodeName> names, Set<NodeName> gone) {
+        List<NodeName> heard = Stream.concat(members(), parts.hosts().refused().stream())
+                .map(Host::name)
+                .toList();
+        for (NodeName name : new TreeSet<>(names)) {
+            if (gone.contains(name)) {
+                continue;
+            } else if (heard.contains(name)) {
+                out.fail("nothing was forgotten, because the mesh still hears the agent of " + name + ". To take that"
+                        + " host out, run 'onlink reset' there. If it has just ended, try again in ten seconds");
+                return false;
+            } else if (parts.hosts().findFormer(name).isEmpty()) {
+                String similar = Suggestions.suggest(
+                        name.text(), gone.stream().map(NodeName::text).toList());
+                out.fail("nothing was forgotten, because no member knows a host '" + name + "'"
+                        + (similar.isEmpty() ? "; 'onlink forget' lists the hosts that are gone" : similar));
+                return false;
+            }
+            out.say("The mesh does not expect " + name + " back, so there is nothing to forget.");
+        }
+        return true;
+    }
+
     void carryOut(Forgetting run) {
-        List<Host> all = members().toList();
+        List<Host> all = members()
+                .filter(host ->
+                        host.state() != Host.State.SILENT || !run.names().contains(host.name()))
+                .toList();
         Signed order = order(parts, List.of(run));
         List<Host> reachable =
                 all.stream().filter(host -> obstacle(host).isEmpty()).toList();
@@ -104,6 +154,12 @@ final class Forget {
         int count = run.names().size();
         out.say("Forgot " + count + (count == 1 ? " host" : " hosts") + " on " + (all.size() - missed.size()) + " of "
                 + all.size() + " hosts. A forgotten host can return until the mesh key is changed.");
+        List<NodeName> routed = silent().filter(run.names()::contains).toList();
+        if (!routed.isEmpty()) {
+            out.say("The routes and the alert of " + Problem.some(routed) + " last while the tunnel there answers."
+                    + " To end them, run 'onlink reset' there, or switch the host off.\nIf you have done that, they end"
+                    + " by themselves within the time of the setting 'hold', by default a minute.");
+        }
         if (!missed.isEmpty()) {
             out.say("These members are told when they return, or after their upgrade:\n" + Planning.list(missed));
         }

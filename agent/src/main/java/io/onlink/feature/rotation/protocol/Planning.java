@@ -30,7 +30,6 @@ final class Planning {
     private static final Duration RECENT = Duration.ofDays(1);
 
     private static final int MAX_RECENT = 20;
-    private static final String FORGET = " If hosts are gone for good, run 'onlink forget'.";
 
     private final Coordinator.Parts parts;
     private final RotationPlan.Options options;
@@ -120,20 +119,21 @@ final class Planning {
     private void refuse(List<Host> recipients) {
         String text = "the key was not changed, because these hosts cannot get a new one:\n" + list(obstacles)
                 + "Start, upgrade or set up those hosts. --force leaves them behind.";
-        List<Optional<Host>> hosts = obstacles.keySet().stream()
+        List<NodeName> gone = obstacles.keySet().stream()
                 .filter(name -> !name.equals(parts.self().name()))
-                .map(parts.hosts()::find)
+                .filter(name -> parts.hosts().find(name).map(Host::isGone).orElse(true))
                 .toList();
+        String forget = " If hosts are gone for good, run '" + Problem.forget(gone) + "'.";
         List<NodeName> older = recipients.stream()
                 .map(Host::name)
                 .filter(parts.hosts()::cannotForget)
                 .toList();
-        if (hosts.contains(Optional.<Host>empty()) && !older.isEmpty()) {
+        if (gone.stream().anyMatch(name -> parts.hosts().find(name).isEmpty()) && !older.isEmpty()) {
             out.fail(
-                    text + FORGET + "\nThe version on " + Problem.some(older)
+                    text + forget + "\nThe version on " + Problem.some(older)
                             + " remembers every host that has died, also a short-lived or forgotten one. Such hosts may need --force.");
-        } else if (hosts.stream().anyMatch(host -> host.map(Host::isGone).orElse(true))) {
-            out.failForGoneHosts(text + FORGET);
+        } else if (!gone.isEmpty()) {
+            out.failForGoneHosts(text + forget);
         } else {
             out.fail(text);
         }

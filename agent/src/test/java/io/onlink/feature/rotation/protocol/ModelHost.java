@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -216,7 +217,13 @@ final class ModelHost implements KeyStore, Recipient.Listener {
 
     /** Runs {@code onlink forget --yes}. */
     void forget() {
-        Transcript listed = job(Coordinator::listGone);
+        forgetNamed();
+    }
+
+    /** Runs {@code onlink forget NAME... --yes}. */
+    void forgetNamed(String... names) {
+        List<NodeName> named = Arrays.stream(names).map(NodeName::new).toList();
+        Transcript listed = job((host, out) -> host.listNamed(named, out));
         mesh.run(Duration.ofSeconds(5));
         statement(listed).ifPresent(text -> job((host, out) -> host.forget(listed, approve.apply(text), out)));
     }

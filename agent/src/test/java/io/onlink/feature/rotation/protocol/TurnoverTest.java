@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -110,7 +111,28 @@ class TurnoverTest {
         start('d', Feature.FORGETS);
         stop('d');
         start('a', Feature.FORGETS);
-        assertThat(rotate('a')).contains("  d: it is silent", "run 'onlink forget'");
+        assertThat(rotate('a')).contains("  d: it is silent", "run 'onlink forget d'");
+    }
+
+    @Test
+    void forgetWithANameKeepsTheOtherGoneHosts() {
+        stop('d');
+        stop('c');
+        assertThat(run('a', host -> host.forgetNamed("d", "d"))).contains("Forgot 1 host on 2 of 2");
+        assertThat(gone('a')).containsExactly("c");
+        assertThat(gone('b')).containsExactly("c");
+        assertThat(run('b', host -> host.forgetNamed("d"))).contains("does not expect d back");
+        assertThat(run('b', host -> host.forgetNamed("c", "d"))).contains("Forgot 1 host on 2 of 2");
+        assertThat(gone('a')).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, still hears the agent of a", "b, still hears the agent of b", "D, did you mean d", "web, lists the"
+    })
+    void oneWrongNameForgetsNoHost(String name, String error) {
+        stop('d');
+        assertThat(run('a', host -> host.forgetNamed("d", name))).contains("nothing was forgotten", error);
+        assertThat(gone('b')).containsExactly("d");
     }
 
     @Test
