@@ -118,10 +118,13 @@ final class PeerSelection {
 
     /**
      * Returns whether the route to {@code dst}, which no peer needs, may be deleted now. Routes from the agent's
-     * previous run are kept for a while after a start, because gossip may not know all peers yet.
+     * previous run are kept for a while after a start, because gossip may not know all peers yet. A route into a subnet
+     * of this host is not kept, because it would take the packets of the local workloads.
      */
     boolean mayDelete(Prefix dst) {
-        return !adoption.protects(dst) || coversAMember(dst);
+        return !adoption.protects(dst)
+                || coversAMember(dst)
+                || settings.subnets().stream().anyMatch(dst::overlaps);
     }
 
     /**

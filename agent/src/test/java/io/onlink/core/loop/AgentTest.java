@@ -107,6 +107,16 @@ class AgentTest {
     }
 
     @Test
+    void previousRoutesToTheOwnSubnetGoAtOnce() throws InterruptedException {
+        for (String dst : List.of("10.42.1.0/24", "10.42.1.128/25", "10.42.0.0/23")) {
+            kernel.routeByHand(Route.plain(Prefix.parse(dst), Ipv4.parse("172.16.165.244")));
+        }
+        kernel.routeByHand(Route.plain(Prefix.parse("10.42.3.0/24"), Ipv4.parse("172.16.168.113")));
+        step(0);
+        assertThat(routes()).isEqualTo(ONLY_C);
+    }
+
+    @Test
     void anAlteredPreviousRouteStaysToo() throws InterruptedException {
         kernel.routeByHand(
                 new Route(Prefix.parse("10.42.2.0/24"), Ipv4.parse("172.16.165.244"), 0, 0, false, Via.TUNNEL, false));
