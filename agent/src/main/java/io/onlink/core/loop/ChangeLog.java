@@ -23,6 +23,7 @@ final class ChangeLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
 
+    private final NodeName self;
     private final RejectionLog rejections = new RejectionLog();
 
     /**
@@ -30,6 +31,10 @@ final class ChangeLog {
      * route name a peer that is no longer a member.
      */
     private Map<Ipv4, NodeName> names = Map.of();
+
+    ChangeLog(NodeName self) {
+        this.self = self;
+    }
 
     /**
      * Logs the kernel changes that one reconciliation has made, and the advertisements of hosts that it has rejected.
@@ -45,7 +50,7 @@ final class ChangeLog {
             LOG.info("and {} more changes ({})", applied.size() - MAX_LINES, reason);
         }
         names = now;
-        return rejections.pass(result.view().rejections(), nowNanos);
+        return rejections.pass(result.view().reportedBy(self.text()), nowNanos);
     }
 
     private String peerOf(Change change, Map<Ipv4, NodeName> now) {

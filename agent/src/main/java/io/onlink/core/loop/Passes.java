@@ -34,7 +34,7 @@ final class Passes {
     private final Advertiser advertiser;
     private final PeerSelection selection;
     private final Drift drift;
-    private final ChangeLog changeLog = new ChangeLog();
+    private final ChangeLog changeLog;
     private final LoopProblems problems = new LoopProblems();
 
     // The next two fields are not private, because the class Agent also updates them between reconciliations.
@@ -60,6 +60,7 @@ final class Passes {
         this.context = context;
         this.members = members;
         this.last = last;
+        this.changeLog = new ChangeLog(settings.name());
         this.advertiser = new Advertiser(settings, self, context, members, context.clock.getAsLong());
         this.admission = new Admission(self, settings, context, members, advertiser.claim, problems);
         this.selection = new PeerSelection(settings, context, members, admission, adoption);

@@ -75,6 +75,9 @@ public final class Paths implements ProbeResults {
     private boolean hasOtherLinks;
     private boolean shadowed;
 
+    /** While peers refuse this host's claim, they have no route back, so a broken path is no sign of a firewall. */
+    private boolean refused;
+
     /** Starts without peers. Outside of tests, the generator must be a secure one. */
     public Paths(PathSettings settings, ProbeIo sockets, PathIo io, RandomGenerator random, long now) {
         this.settings = settings;
@@ -124,6 +127,7 @@ public final class Paths implements ProbeResults {
         if (result == null) {
             return;
         }
+        refused = result.view().hasLost(settings.self().name().text());
         Set<Prefix> missing = result.missing().keySet();
         // Without its route, a question would follow the default route.
         absent = result.view().absent().stream()
@@ -334,7 +338,7 @@ public final class Paths implements ProbeResults {
                 .map(Probes::trouble)
                 .filter(text -> !text.isEmpty())
                 .forEach(text -> problems.add(Code.NO_PROBES.error(text)));
-        for (PathStatus path : PathStatus.worstOfEachPeer(paths)) {
+        for (PathStatus path : PathStatus.worstOfEachPeer(refused ? List.of() : paths)) {
             peers.named(path.peer())
                     .flatMap(entry -> PathProblems.of(path, entry.peer(), settings.routesGetMtu()))
                     .ifPresent(problems::add);

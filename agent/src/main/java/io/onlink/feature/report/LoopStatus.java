@@ -4,6 +4,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.member.Silence;
@@ -58,8 +59,7 @@ public final class LoopStatus implements Subsystem {
     @Override
     public void describe(NodeStatus.Builder to) {
         Status now = status;
-        boolean lostHere = now.view().rejections().stream().anyMatch(this::isOwn);
-        to.readyIf(now.ready() && !lostHere);
+        to.readyIf(now.ready() && !now.view().hasLost(name));
         to.view(now.view(), now.viewComplete(), now.silent());
         to.fact("tunnel", now.tunnelUp() ? "up" : "down");
         to.fact(
@@ -73,15 +73,20 @@ public final class LoopStatus implements Subsystem {
             to.fact("cached", now.cachedPeers() + " of the peers are from the previous run and not confirmed yet");
         }
         to.fact("routes", now.routesInstalled() + " of " + now.routesDesired());
+        List<NodeName> asked = now.view().absent().stream().map(Peer::name).toList();
+        if (!asked.isEmpty()) {
+            to.fact(
+                    "absent",
+                    Problem.some(asked) + ": a route to one address stays for up to ten minutes, to notice a return");
+        }
         if (now.guarded() > 0) {
             to.fact("isolated", "no other node is heard; keeping the routes of " + now.guarded() + " peers");
         }
         now.problems().forEach(to::problem);
         boolean nameLost = now.problems().stream().anyMatch(problem -> problem.code() == Code.NAME_IN_USE);
-        now.view().rejections().stream()
+        now.view().reportedBy(name).stream()
                 .filter(claim -> !nameLost || claim.reason() != Rejection.Reason.OWN_NAME)
-                .forEach(claim ->
-                        to.problem(isOfOtherFamily(claim, to.self()) ? otherFamily(claim) : refused(claim, lostHere)));
+                .forEach(claim -> to.problem(isOfOtherFamily(claim, to.self()) ? otherFamily(claim) : refused(claim)));
         for (Peer peer : now.view().peers()) {
             Optional.ofNullable(now.silent().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
         }
@@ -99,15 +104,6 @@ public final class LoopStatus implements Subsystem {
                                     + "; delete it, or keep the subnet out of the mesh"
                             : failure.toString()));
         }
-    }
-
-    /** Whether this host has lost against other claims. The other reasons may be about a host that only uses this host's name. */
-    private boolean isOwn(Rejection claim) {
-        return claim.member().equals(name)
-                && switch (claim.reason()) {
-                    case CONTESTED, OWN_SUBNET, UNDERLAY, NODE_IP, TOO_MANY -> true;
-                    default -> false;
-                };
     }
 
     private PeerStatus.Route route(Hop hop) {
@@ -136,7 +132,7 @@ public final class LoopStatus implements Subsystem {
                         "to use IPv6 here too, add its prefix to overlay-cidr with 'onlink set'; 'onlink members' shows the value of the other hosts");
     }
 
-    private Problem refused(Rejection claim, boolean lostHere) {
+    private Problem refused(Rejection claim) {
         if (claim.reason() == Rejection.Reason.TOO_MANY) {
             return (claim.member().equals(name) ? Code.OWN_CLAIM : Code.CLAIM)
                     .error(claim.member() + " gets no routes, because " + claim.text())
@@ -159,9 +155,7 @@ public final class LoopStatus implements Subsystem {
                                         + " another subnet";
                             case CONTESTED, OWN_SUBNET ->
                                 "run 'onlink renumber' on "
-                                        + (lostHere && claim.reason() == Rejection.Reason.OWN_SUBNET
-                                                ? "this host"
-                                                : claim.member())
+                                        + claim.member()
                                         + "; if its subnet is fixed, correct its settings";
                             default -> "correct the settings of one of the hosts; 'onlink config' shows them";
                         });

@@ -10,6 +10,7 @@ import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.log.LogLines;
+import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Attachment;
@@ -88,6 +89,16 @@ class AbsentHostsTest {
         assertThat(run(30, TUNNEL)).isZero();
         assertThat(a.kernel).hasToString(routes);
         assertThat(routes).doesNotContain(TO_B, TO_B_ALONE);
+    }
+
+    @Test
+    void statusExplainsTheRouteThatADeadHostKeeps() throws InterruptedException {
+        silence(B);
+        assertThat(Statuses.text(Statuses.loop(a.status(), null))).doesNotContain("absent");
+        answer(UNDERLAY);
+        assertThat(a.kernel).hasToString(TO_B_ALONE + TO_C);
+        assertThat(Statuses.text(Statuses.loop(a.status(), null)))
+                .contains("routes    2 of 2\nabsent    b: a route to one address stays for up to ten minutes,");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.log.LogLines;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.Hops;
 import io.onlink.core.route.ReconcileResult;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class ChangeLogTest {
     private final LogLines log = new LogLines(ChangeLog.class);
-    private final ChangeLog changes = new ChangeLog();
+    private final ChangeLog changes = new ChangeLog(new NodeName("a"));
 
     @AfterEach
     void end() {

@@ -15,6 +15,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.route.Hops;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Fallback;
@@ -23,6 +24,7 @@ import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.core.route.plan.Way;
 import io.onlink.core.status.PairStatus;
+import io.onlink.core.status.PathStatus;
 import io.onlink.feature.path.fallback.Fallbacks;
 import io.onlink.feature.path.fallback.Offer;
 import io.onlink.feature.path.fallback.PathMessage;
@@ -79,7 +81,11 @@ class PathsTest implements ProbeIo {
     }
 
     private void routeBy(Hop hop) {
-        PeerView view = new PeerView(List.of(B), List.of());
+        routeBy(hop, List.of());
+    }
+
+    private void routeBy(Hop hop, List<Rejection> rejections) {
+        PeerView view = new PeerView(List.of(B), rejections);
         ReconcileResult plain = Hops.result(view, List.of(), List.of(), true);
         ReconcileResult result = new ReconcileResult(
                 view, plain.plan(), plain.dump(), plain.desired(), List.of(), List.of(), true, List.of(hop), 1480);
@@ -100,6 +106,25 @@ class PathsTest implements ProbeIo {
 
         exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, true));
         assertThat(paths.table().lacksEsp(B)).isFalse();
+    }
+
+    @Test
+    void noFirewallIsSuspectedWhilePeersRefuseThisHost() {
+        routeBy(Hops.ipip(B));
+        Target target = Targets.of(B.name(), List.of(Ipv4.parse("10.42.2.0")), true, true, B.nodeIp(), 0);
+        paths.of(Family.IPV4).peers(List.of(target), 1480, 0);
+        long now = 0;
+        while (now < TimeUnit.SECONDS.toNanos(15)) {
+            now += paths.tick(now);
+        }
+        List<PathStatus> broken = paths.statuses(now);
+        assertThat(paths.problems(broken)).hasSize(1);
+
+        routeBy(Hops.ipip(B), List.of(new Rejection("a", Rejection.Reason.OWN_SUBNET, "c claimed it first")));
+        assertThat(paths.problems(broken)).isEmpty();
+
+        routeBy(Hops.ipip(B), List.of(new Rejection("c", Rejection.Reason.OWN_SUBNET, "a claimed it first")));
+        assertThat(paths.problems(broken)).hasSize(1);
     }
 
     @Test

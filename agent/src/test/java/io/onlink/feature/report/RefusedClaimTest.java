@@ -2,11 +2,14 @@ package io.onlink.feature.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.log.LogLines;
 import io.onlink.control.Statuses;
 import io.onlink.core.loop.DrivenAgent;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,9 +28,15 @@ class RefusedClaimTest {
     void hostWithTheLaterClaimIsNotReady() throws InterruptedException {
         NodeStatus status = statusBeside("b 172.16.165.2 10.42.1.0/24 @1");
         assertThat(status.ready()).isFalse();
-        assertThat(status.problems().toString())
-                .contains("'onlink renumber' on this host")
-                .doesNotContain("renumber' on b");
+        assertThat(status.problems()).extracting(Problem::code).containsExactly(Code.OWN_CLAIM);
+    }
+
+    @Test
+    void logOfTheLaterHostDoesNotBlameTheOwner() throws Exception {
+        try (LogLines log = new LogLines(Class.forName("io.onlink.core.loop.RejectionLog"))) {
+            var unused = statusBeside("b 172.16.165.2 10.42.1.0/24 @1");
+            assertThat(log.taken()).singleElement().asString().contains("claim of a refused");
+        }
     }
 
     @Test

@@ -58,6 +58,30 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
         return index < 0 ? Optional.empty() : Optional.of(peers.get(index));
     }
 
+    /**
+     * Whether the host with this name has lost against other claims. The other reasons may be about a host that only
+     * uses that name.
+     */
+    public boolean hasLost(String name) {
+        return rejections.stream()
+                .filter(claim -> claim.member().equals(name))
+                .anyMatch(claim -> switch (claim.reason()) {
+                    case CONTESTED, OWN_SUBNET, UNDERLAY, NODE_IP, TOO_MANY -> true;
+                    default -> false;
+                });
+    }
+
+    /** The rejections that the host {@code self} reports. While its own claim loses, it blames no other host for that. */
+    public List<Rejection> reportedBy(String self) {
+        if (!hasLost(self)) {
+            return rejections;
+        }
+        return rejections.stream()
+                .filter(claim ->
+                        claim.reason() != Reason.OWN_SUBNET || claim.member().equals(self))
+                .toList();
+    }
+
     /** All hosts that need a route: the peers, and then the absent ones. */
     public List<Peer> routed() {
         return absent.isEmpty()
