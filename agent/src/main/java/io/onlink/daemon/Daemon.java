@@ -58,6 +58,7 @@ import io.onlink.feature.services.LocalServices;
 import io.onlink.feature.services.Services;
 import io.onlink.host.preflight.AccessGap;
 import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.preflight.HiddenServers;
 import io.onlink.host.preflight.NodeIpWatch;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -74,6 +75,7 @@ import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
 import io.onlink.observe.metrics.Metric;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -205,6 +207,7 @@ public final class Daemon {
             // CLI takes the closing of that socket to mean that the agent has ended.
             resources.add(loaded.memory().directory()::flush);
             loaded.unreachable().install(loaded.kernel());
+            subsystems.add(new HiddenServers(given, loaded.linux(), Path.of("/"), history));
             EventRouter router =
                     new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, loaded.keyProofs());
             Optional<Startup> withSubnets = new SearchRun(loaded, shared, version, router).chooseSubnet(renumber);

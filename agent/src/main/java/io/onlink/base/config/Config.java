@@ -130,6 +130,14 @@ public record Config(
                 .isEmpty();
     }
 
+    /** The subnets in which the bridge gets an address: the first of each family. Empty with {@code subnet: auto}. */
+    public List<Prefix> bridgedSubnets() {
+        return subnets.stream()
+                .filter(subnet -> bridge.isPresent()
+                        && subnet.family().among(subnets).get(0).equals(subnet))
+                .toList();
+    }
+
     /** The port at which other hosts reach health and metrics at this node IP; 0 if there is none. */
     public int httpPortAt(Ipv4 ownNodeIp) {
         return http.filter(listen -> listen.on(ownNodeIp).equals(ownNodeIp)

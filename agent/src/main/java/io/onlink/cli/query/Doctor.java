@@ -60,7 +60,8 @@ public final class Doctor {
             Optional<List<Problem>> agent = askAgent(config, now.problems);
             if (agent.isEmpty()) {
                 if (!AgentClient.at(config.location()).isRunning()) {
-                    now.checkPort();
+                    now.checkStart();
+                    now.checkServiceStart();
                 }
                 StoppedAgent.problem(config).ifPresent(now.problems::add);
                 now.unjudged("other hosts and the paths to them, because no agent of this version is running here");

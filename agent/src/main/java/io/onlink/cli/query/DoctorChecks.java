@@ -2,6 +2,7 @@ package io.onlink.cli.query;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ip;
@@ -40,6 +41,8 @@ import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostWatch;
 import io.onlink.feature.hostcheck.ManagerFiles;
+import io.onlink.feature.unreachable.NameServers;
+import io.onlink.feature.unreachable.UnreachablePrefixes;
 import io.onlink.feature.workload.CniFiles;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkCheck;
@@ -48,7 +51,9 @@ import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.host.preflight.Coexistence;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.preflight.NetworkCard;
+import io.onlink.host.preflight.Overlaps;
 import io.onlink.host.restore.OriginalState;
+import io.onlink.host.restore.RecordingKernel;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -71,6 +76,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks for anything on this host that blocks the mesh, such as a missing kernel module or a firewall rule. The
@@ -84,6 +91,8 @@ public final class DoctorChecks {
 
     /** This file names the program with which the kernel loads modules. */
     private static final Path MODPROBE = Path.of("/proc/sys/kernel/modprobe");
+
+    private static final Prefix LINK_LOCAL = Prefix.parse("169.254.0.0/16");
 
     private static final Problem CNI_FILES = Code.WORKLOAD
             .note("the service lacks the files that let it write the CNI directory")
@@ -105,6 +114,9 @@ public final class DoctorChecks {
     private final LinuxKernel kernel;
     private final Dump dump;
     private final Optional<Ipv4> nodeIp;
+
+    /** Null without a node IP, and in Kubernetes, where the routes of the former network plugin stay until a boot. */
+    private @Nullable Overlaps overlaps;
 
     /** Runs the checks, and collects their findings in {@link #problems}. */
     public DoctorChecks(Config config, LinuxKernel kernel) throws KernelException, ExitException {
@@ -227,6 +239,26 @@ public final class DoctorChecks {
         checkTraffic(links, carriers);
         Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));
         checkWorkloads(links, Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
+        if (!config.kubernetes()) {
+            checkOverlaps();
+        }
+    }
+
+    /** Names what {@code init} and {@code join} would refuse. It is a note, because {@code join --force} accepts it. */
+    private void checkOverlaps() throws KernelException {
+        checked.add("networks in use");
+        overlaps = Overlaps.read(config, kernel);
+        List<Prefix> used = overlaps.all().stream()
+                .filter(one -> !one.isConnection() || !config.overlayUnreachable())
+                .map(Overlaps.Overlap::used)
+                .toList();
+        // The default covers all private ranges, so it does not say where the mesh is.
+        if (config.isSet(Setting.OVERLAY_CIDR) && !used.isEmpty()) {
+            problems.add(Code.HIDES_ROUTE
+                    .note("overlay-cidr " + Prefix.joined(config.overlay()) + " contains " + Problem.some(used)
+                            + ", which this host uses, and which a subnet of the mesh could hide")
+                    .advise("give the mesh another overlay-cidr, or keep the subnets away from there"));
+        }
     }
 
     /** Returns the peers to which the agent has routes without a tunnel, each with the link of its route. */
@@ -397,8 +429,21 @@ public final class DoctorChecks {
         }
     }
 
-    /** Checks that the gossip port is free. No agent may be running, because an agent uses the port itself. */
-    public void checkPort() {
+    /** Checks what a start would meet or harm. No agent may be running, because a running one reports that itself. */
+    public void checkStart() throws KernelException {
+        Dump own = new RecordingKernel(kernel, kernel, OriginalState.in(config.stateDir())).dump();
+        for (Problem objection : Coexistence.problems(config, own, kernel)) {
+            if (problems.stream().noneMatch(one -> one.code() == objection.code() && !one.isNote())) {
+                problems.add(objection);
+            }
+        }
+        if (overlaps != null) {
+            Set<Prefix> unreachable =
+                    UnreachablePrefixes.expected(config, dump, nodeIp.orElseThrow(), NameServers.of(Path.of("/")));
+            overlaps.hidden(unreachable, overlaps.bridged(dump), List.of()).stream()
+                    .filter(problem -> !problem.isNote())
+                    .forEach(problems::add);
+        }
         boolean usable = problems.stream().noneMatch(problem -> problem.code() == Code.SETTINGS);
         if (usable && nodeIp.isPresent()) {
             checked.add("gossip port");
@@ -452,12 +497,41 @@ public final class DoctorChecks {
         return config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString()) && Service.isInstalled();
     }
 
+    /** Checks that the service can start with its settings file. An agent that runs by hand needs no service. */
+    void checkServiceStart() {
+        Optional<String> unfit = Service.objection(config);
+        if (unfit.isPresent() && Files.exists(ConfigReader.DEFAULT_FILE) && isService(config)) {
+            problems.add(Code.SETTINGS.error(unfit.get()));
+        }
+    }
+
+    /** Adds a note if the port of the metrics is on a public address, or behind one that a 1:1 NAT translates. */
+    private void checkMetrics(Listen http, Ipv4 self) {
+        Ipv4 bound = http.on(self);
+        Set<Ipv4> places = new TreeSet<>(bound.equals(Ipv4.ANY) ? dump.addresses() : Set.of(bound));
+        if (places.contains(self)) {
+            config.publicIp().ifPresent(places::add);
+        }
+        places.stream()
+                .filter(address -> address.isPublic() && !LINK_LOCAL.contains(address))
+                .findFirst()
+                .ifPresent(address -> problems.add(Code.HTTP_PORT
+                        .note("anyone who reaches " + address + ":" + http.port() + " can read the metrics, and the"
+                                + " names and addresses of all hosts; that address is public")
+                        .run(
+                                "let a firewall admit only Prometheus, or keep these pages on this host",
+                                "onlink set http=127.0.0.1:" + http.port())));
+    }
+
     /**
      * Checks the prerequisites of the agent's systemd service, such as its files and the local DNS server.
      * {@code onlink init} and {@code onlink join} skip this check, because they write those files themselves.
      */
     void checkService() throws ExitException {
         ServiceAccess.problem(config).ifPresent(problems::add);
+        if (config.http().isPresent() && nodeIp.isPresent()) {
+            checkMetrics(config.http().get(), nodeIp.get());
+        }
         ResolverService.obstacle(config, config.dns() && isService(config)).ifPresent(problems::add);
         if (config.dns() && ResolverService.runs()) {
             checked.add("lookups");

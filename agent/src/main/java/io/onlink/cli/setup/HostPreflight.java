@@ -32,7 +32,7 @@ public final class HostPreflight implements Preflight {
             }
             DoctorChecks checks = new DoctorChecks(config, kernel);
             if (!AgentClient.at(config.location()).isRunning()) {
-                checks.checkPort();
+                checks.checkStart();
             }
             for (Problem problem : checks.problems) {
                 boolean needed = problem.code() == Code.ENCRYPT && config.encrypt() == Config.Encrypt.REQUIRE;

@@ -19,13 +19,16 @@ import io.onlink.cli.system.HostSettings;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Problem;
+import io.onlink.host.preflight.Overlaps;
+import io.onlink.host.preflight.Overlaps.Overlap;
+import io.onlink.host.preflight.UsedNetworks;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 
 /** {@code onlink init}: makes this host the first one of a new mesh. */
 public final class InitCommand {
@@ -106,9 +109,8 @@ public final class InitCommand {
         if (call.has(Options.GRANTS)) {
             prepareGrants(settings);
         }
-        UsedNetworks used = UsedNetworks.of(Path.of("/"));
         if (!settings.has(Setting.OVERLAY_CIDR)) {
-            settings.add(Setting.OVERLAY_CIDR, freePrefix(used).toString());
+            settings.add(Setting.OVERLAY_CIDR, freePrefix().toString());
         }
         boolean chosen = !settings.has(Setting.NODE_IP);
         // With a default route the agent detects its address at each start, so that it may change.
@@ -122,7 +124,7 @@ public final class InitCommand {
         var unused = settings.check();
         host.nameNetwork();
         Config config = settings.check();
-        checkOverlay(config, used);
+        checkOverlay(config);
         if (!settings.has(Setting.ENCRYPT)
                 && !config.insecure()
                 && questions.confirm(
@@ -176,22 +178,23 @@ public final class InitCommand {
         }
     }
 
-    private static Prefix freePrefix(UsedNetworks used) throws ExitException {
-        return used.freePrefix()
-                .orElseThrow(
-                        () -> ExitException.config(
-                                "overlay-cidr: this host has routes to all private networks; choose one that is free with --overlay-cidr"));
+    private static Prefix freePrefix() throws ExitException {
+        try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
+            return UsedNetworks.freePrefix(kernel, Path.of("/"))
+                    .orElseThrow(() -> ExitException.config("overlay-cidr: this host has routes to all private"
+                            + " networks; choose one that is free with --overlay-cidr"));
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
+        }
     }
 
-    private static void checkOverlay(Config config, UsedNetworks used) throws ExitException {
-        MeshNetworks mesh = MeshNetworks.of(config);
-        for (Prefix overlay : config.overlay()) {
-            Optional<Prefix> conflict = used.within(overlay, mesh.takesOver() ? mesh.all() : Set.of());
-            if (conflict.isPresent()) {
-                throw ExitException.config(
-                        "overlay-cidr: " + overlay + " contains " + conflict.get()
-                                + ", which this host already uses; choose another prefix. To offer a network of this host to the mesh, give --lan");
-            }
+    private static void checkOverlay(Config config) throws ExitException {
+        List<Overlap> all = Overlaps.of(config);
+        if (!all.isEmpty()) {
+            throw ExitException.config("overlay-cidr: " + all.get(0).overlay() + " contains "
+                    + all.get(0).used()
+                    + ", which this host already uses; choose another prefix."
+                    + " To offer a network of this host to the mesh, give --lan");
         }
     }
 }

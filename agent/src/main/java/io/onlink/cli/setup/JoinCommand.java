@@ -18,6 +18,7 @@ import io.onlink.cli.system.HostFiles;
 import io.onlink.cli.system.HostSettings;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.mesh.grant.Grant;
+import io.onlink.host.preflight.Overlaps;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** {@code onlink join}: reads an {@link Invitation} and makes this host a member of its mesh. */
 public final class JoinCommand {
@@ -236,24 +236,21 @@ public final class JoinCommand {
         if (!config.isSet(Setting.OVERLAY_CIDR) || call.has(Options.OVERLAPPING)) {
             return;
         }
-        UsedNetworks used = UsedNetworks.of(Path.of("/"));
-        Set<Prefix> own = MeshNetworks.of(config).all();
-        for (Prefix overlay : config.overlay()) {
+        for (Overlaps.Overlap found : Overlaps.of(config)) {
+            Prefix overlay = found.overlay();
             if (config.seeds().stream().flatMap(seed -> seed.address().stream()).anyMatch(overlay::contains)) {
                 continue;
             }
-            Optional<Prefix> network = used.routedWithin(overlay, own);
-            if (network.isPresent()) {
+            if (!found.isConnection()) {
                 throw ExitException.config(
-                        "overlay-cidr: the mesh's " + overlay + " contains " + network.get()
+                        "overlay-cidr: the mesh's " + overlay + " contains " + found.used()
                                 + ", which this host already uses, and a peer's subnet could hide it. Stop using it as a route, an address or a name server,"
                                 + " or start the mesh with another --overlay-cidr. To join anyway, add --force\nNothing was changed.");
             }
-            Optional<Prefix> partner = used.partnerWithin(overlay);
-            if (partner.isPresent() && config.overlayUnreachable()) {
+            if (config.overlayUnreachable()) {
                 throw ExitException.config(
                         "overlay-cidr: this host has a connection with "
-                                + partner.get().base() + ", which is in the mesh's " + overlay
+                                + found.used().base() + ", which is in the mesh's " + overlay
                                 + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
             }
         }

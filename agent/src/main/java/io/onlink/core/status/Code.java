@@ -32,7 +32,7 @@ public enum Code {
     SOURCE(Doctor.FAILS, "host", "tunnel packets leave with another source than the node IP"),
     RP_FILTER(Doctor.FAILS, "host", "strict reverse path filtering drops a peer's packets"),
     SHADOWED(Doctor.FAILS, "host", "another program's route or rule has priority over a route of the mesh"),
-    HIDES_ROUTE(Doctor.FAILS, "host", "a peer's subnet or LAN hides a part of another program's route"),
+    HIDES_ROUTE(Doctor.FAILS, "host", "the mesh hides another program's route, a name server, or a server in use"),
     FORWARDING(Doctor.FAILS, "host", "IP forwarding is off"),
     FIREWALL_FORWARD(Doctor.FAILS, "host", "this host's firewall drops packets between the tunnel and its subnet"),
     FIREWALL_DNS(Doctor.FAILS, "host", "this host's firewall drops DNS or DHCP"),

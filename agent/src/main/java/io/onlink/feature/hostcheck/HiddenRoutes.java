@@ -4,7 +4,6 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
@@ -43,6 +42,9 @@ final class HiddenRoutes {
     /** A route around one of these leads to many networks, and the mesh was placed beside those. */
     private final List<Prefix> wholeMesh;
 
+    /** The subnets of this host's bridge, if the settings name them. The agent never chooses one that hides a route. */
+    private final List<Prefix> bridged;
+
     private Map<Prefix, ForeignRoute> routes = Map.of();
     private long readAgainAt = System.nanoTime();
 
@@ -53,6 +55,7 @@ final class HiddenRoutes {
         this.overlay = Set.copyOf(config.overlay());
         // The default covers all private ranges, so it does not say where the mesh is.
         this.wholeMesh = config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : subnets;
+        this.bridged = config.isSet(Setting.OVERLAY_CIDR) ? config.bridgedSubnets() : List.of();
         this.accepted =
                 Stream.concat(overlay.stream(), config.acceptLans().stream()).toList();
     }
@@ -62,7 +65,7 @@ final class HiddenRoutes {
         Set<Prefix> lostLans = dump.table().unreachable().stream()
                 .filter(dst -> !isSubnet(dst) && accepted.stream().anyMatch(prefix -> prefix.contains(dst)))
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (hops.isEmpty() && lostLans.isEmpty()) {
+        if (hops.isEmpty() && bridged.isEmpty() && lostLans.isEmpty()) {
             return List.of();
         }
         read();
@@ -70,8 +73,13 @@ final class HiddenRoutes {
         for (Hop hop : routes.isEmpty() ? List.<Hop>of() : hops) {
             for (Prefix dst : hop.peer().destinations()) {
                 lostLans.remove(dst);
-                hiddenBy(dst, true).ifPresent(other -> found.putIfAbsent(other, problem(hop.peer(), dst, other)));
+                hiddenBy(dst, true)
+                        .ifPresent(other -> found.putIfAbsent(
+                                other, problem(hop.peer().name().text(), dst, other)));
             }
+        }
+        for (Prefix own : bridged) {
+            hiddenBy(own, false).ifPresent(other -> found.putIfAbsent(other, problem("this host", own, other)));
         }
         for (Prefix lan : lostLans) {
             hiddenBy(lan, false)
@@ -125,15 +133,13 @@ final class HiddenRoutes {
     }
 
     /** A LAN was accepted by a setting, and a route to the same prefix may be a backup. So these are only notes. */
-    private Problem problem(Peer peer, Prefix dst, Prefix other) {
+    private Problem problem(String owner, Prefix dst, Prefix other) {
         boolean subnet = isSubnet(dst);
         Problem problem = Code.HIDES_ROUTE
-                .error("the " + (subnet ? "subnet " : "LAN ") + dst + " of " + peer.name() + " hides "
+                .error("the " + (subnet ? "subnet " : "LAN ") + dst + " of " + owner + " hides "
                         + (dst.equals(other) ? "" : "a part of ") + "another route, to " + other)
                 .advise("if that network uses addresses in " + dst + ", "
-                        + (subnet
-                                ? "give " + peer.name() + " another subnet"
-                                : "take the LAN out of the setting accept-lans")
+                        + (subnet ? "give " + owner + " another subnet" : "take the LAN out of the setting accept-lans")
                         + "; otherwise leave those addresses out of its route");
         return subnet && !dst.equals(other) ? problem : problem.asNote();
     }

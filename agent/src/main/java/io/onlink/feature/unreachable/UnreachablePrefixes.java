@@ -131,6 +131,17 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                         .toList());
     }
 
+    /** Returns the prefixes of the mesh's address range to which an agent will add a route of type "unreachable". */
+    public static Set<Prefix> expected(Config config, Dump dump, Ipv4 nodeIp, List<Ip> nameServers) {
+        Set<Ip> needed = new HashSet<>(seedsAndGateways(config, dump).keySet());
+        needed.add(nodeIp);
+        needed.addAll(nameServers);
+        PeerCacheFile.read(config.stateDir()).forEach(peer -> needed.add(peer.nodeIp()));
+        return config.overlay().stream()
+                .filter(prefix -> config.overlayUnreachable() && needed.stream().noneMatch(prefix::contains))
+                .collect(Collectors.toSet());
+    }
+
     private boolean needsAdvice() {
         return required && !config.isSet(Setting.OVERLAY_UNREACHABLE);
     }

@@ -5,6 +5,8 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.state.StateFile;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.guard.GuardBackend;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -12,6 +14,7 @@ import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Links;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,18 +24,30 @@ public final class Coexistence {
 
     /** Why {@code init}, {@code join} and {@code set} refuse these settings, and the way out; empty if they do not. */
     public static Optional<String> objection(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
-        Optional<String> harm = isFirstStart(config, dump)
-                ? firstStart(config, dump, kernel)
-                : cutOff(config, dump, kernel)
-                        .map(text -> text + ". 'onlink set' and 'onlink unset' go on with --force");
-        if (harm.isEmpty()
-                && isFirstStart(config, dump)
-                && config.autoSubnet().isPresent()
-                && !kernel.foreignTunnelRoutes(config.overlay()).isEmpty()) {
-            return Optional.of(
-                    "subnet: this host is in a running IPIP mesh; give its present subnet with --subnet, so that its workloads keep their addresses");
+        return problems(config, dump, kernel).stream().findFirst().map(Problem::text);
+    }
+
+    /**
+     * All objections to these settings. Those that a user may have accepted, or that do no harm yet, are notes for
+     * {@code onlink doctor}.
+     */
+    public static List<Problem> problems(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
+        List<Problem> problems = new ArrayList<>();
+        if (!isFirstStart(config, dump)) {
+            cutOff(config, dump, kernel)
+                    .map(text -> Code.OTHER_IPIP.note(text + ". 'onlink set' and 'onlink unset' go on with --force"))
+                    .ifPresent(problems::add);
+        } else {
+            firstStart(config, dump, kernel).map(Code.OTHER_IPIP::error).ifPresent(problems::add);
+            if (config.autoSubnet().isPresent()
+                    && !kernel.foreignTunnelRoutes(config.overlay()).isEmpty()) {
+                problems.add(Code.OTHER_IPIP.error("subnet: this host is in a running IPIP mesh; give its present"
+                        + " subnet with --subnet, so that its workloads keep their addresses"));
+            }
         }
-        return harm.or(() -> takenAddress(config, dump)).or(() -> missingLan(config, dump));
+        takenAddress(config, dump).map(Code.WORKLOAD::note).ifPresent(problems::add);
+        missingLan(config, dump).map(Code.LAN::note).ifPresent(problems::add);
+        return problems;
     }
 
     /**
@@ -111,17 +126,13 @@ public final class Coexistence {
                 .flatMap(bridge -> dump.links().stream()
                         .filter(link -> !link.name().equals(bridge))
                         .flatMap(link -> link.networks()
-                                .filter(network -> config.subnets().stream()
-                                        .anyMatch(subnet -> isPool(subnet, config) && subnet.overlaps(network)))
+                                .filter(network ->
+                                        config.bridgedSubnets().stream().anyMatch(network::overlaps))
                                 .map(network -> "subnet: " + link.name() + " has the network " + network
                                         + ", so the bridge " + bridge
                                         + " must not get an address there; to offer that network to the mesh, give --lan "
                                         + network + " in place of --subnet, or else --bridge none")))
                 .findFirst();
-    }
-
-    private static boolean isPool(Prefix subnet, Config config) {
-        return subnet.family().among(config.subnets()).get(0).equals(subnet);
     }
 
     private static Optional<String> missingLan(Config config, Dump dump) {

@@ -97,6 +97,7 @@ public final class Uapi {
     public static final int RT_SCOPE_UNIVERSE = 0;
     public static final int RT_SCOPE_LINK = 253;
     public static final int RTN_UNICAST = 1;
+    public static final int RTN_LOCAL = 2;
     public static final int RTN_UNREACHABLE = 7;
     public static final int RTN_THROW = 9;
     public static final int RTPROT_KERNEL = 2;

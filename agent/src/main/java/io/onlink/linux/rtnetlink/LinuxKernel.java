@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,21 @@ public final class LinuxKernel implements Kernel, Links {
                 .filter(route -> route.type() != Uapi.RTN_UNREACHABLE)
                 .map(route -> new ForeignRoute(route.dst(), route.metric(), route.type() == Uapi.RTN_UNICAST))
                 .toList();
+    }
+
+    /**
+     * Passes on this host's addresses, and the destinations of other programs' routes in all tables; some may come
+     * twice. Keeps none, because a router can have a million routes.
+     */
+    public void eachForeignDestination(Consumer<Prefix> action) throws KernelException {
+        RouteMessage.requestDumpOfAllFamilies(connection.request());
+        NetlinkConnection.Answer<Prefix> none = connection.dump(Uapi.RTM_NEWROUTE, message -> {
+            if (RouteMessage.delivers(message) && !OwnershipMark.isManaged(message)) {
+                action.accept(RouteMessage.destination(message));
+            }
+            return null;
+        });
+        var unused = none.orThrow("list the routes");
     }
 
     /** Other programs' IPv4 routes in the main table that lead through the tunnel to a host, and lie within these prefixes. */

@@ -186,6 +186,12 @@ public record RouteMessage(
         return nexthop != 0 && oif == 0 && paths.isEmpty();
     }
 
+    /** Whether it is a route of IPv4 or IPv6 that forwards its packets, or delivers them to this host. */
+    static boolean delivers(MessageReader message) throws NetlinkException {
+        return (isUnicast(message) || message.u8(7) == Uapi.RTN_LOCAL)
+                && (message.u8(0) == Uapi.AF_INET || message.u8(0) == Uapi.AF_INET6);
+    }
+
     /** The destination, without decoding the other attributes. */
     static Prefix destination(MessageReader message) throws NetlinkException {
         AttributeReader attributes = message.attributes(RTMSG_BYTES);

@@ -16,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,7 +90,7 @@ class DoctorTest {
         not judged: the firewall set ip f bad has more than 4,096 elements, so rules that use it were not judged
         not judged: other hosts and the paths to them, because no agent of this version is running here
         checked: kernel modules, network managers, packet guard, settings, MTU, forwarding, firewall, \
-        connection tracking, routes to 0 peers, workloads, gossip port
+        connection tracking, routes to 0 peers, workloads, networks in use, gossip port
         """);
             assertThat(output(false, true)).isEqualTo("0: []\n");
         });
@@ -230,6 +231,53 @@ class DoctorTest {
                 assertThat(doctor(false, false)).startsWith("1: port: ").contains("TCP port " + other.getLocalPort());
             }
             assertThat(doctor(false, false)).isEqualTo(NOTHING);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            10.0.0.0/8     | true  | 1: hides_route: the unreachable route for 10.42.0.0/16 hides 10.42.200.5 (TCP
+            10.0.0.0/8     | false | 0: note: overlay-cidr 10.42.0.0/16 contains 10.42.200.5/32, which this host uses
+            10.42.200.0/24 | true  | 0: note: overlay-cidr 10.42.0.0/16 contains 10.42.200.0/24, which this host uses
+            """)
+    void serverInTheOverlayIsNamedBeforeTheStart(String route, boolean unreachable, String line) throws Exception {
+        onAHost(() -> {
+            run("ip address add 10.42.200.5/32 dev lo");
+            InetAddress server = InetAddress.getByName("10.42.200.5");
+            try (ServerSocket listener = new ServerSocket(0, 1, server);
+                    Socket client =
+                            new Socket(server, listener.getLocalPort(), InetAddress.getByName("172.16.165.33"), 0)) {
+                client.setSoLinger(true, 0);
+                run("ip address delete 10.42.200.5/32 dev lo");
+                run("ip route add " + route + " via 172.16.165.1");
+                assertThat(doctor(false, false, "--overlay-cidr=10.42.0.0/16", "--overlay-unreachable=" + unreachable))
+                        .startsWith(line);
+            }
+        });
+    }
+
+    @Test
+    void missingLanIsNamedWithoutAnAgent() throws Exception {
+        onAHost(() -> assertThat(doctor(false, false, "--overlay-cidr=10.42.0.0/16", "--lan=192.168.75.0/24"))
+                .startsWith("0: note: lan: no link of this host has an address in 192.168.75.0/24"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--http=node-ip:5115 --node-ip=192.0.2.1, 192.0.2.1:5115",
+        "--http=192.0.2.1:80, 192.0.2.1:80",
+        "--http=0.0.0.0:5115, 192.0.2.1:5115",
+        "--http=node-ip:5115 --node-ip=172.16.165.33 --public-ip=192.0.2.77, 192.0.2.77:5115",
+        "--http=node-ip:5115 --node-ip=172.16.165.33,",
+        "--node-ip=192.0.2.1 --public-ip=192.0.2.77,",
+        "--http=off --node-ip=192.0.2.1,"
+    })
+    void metricsOnAPublicAddressGetANote(String flags, String place) throws Exception {
+        onAHost(() -> {
+            run("ip address add 169.254.114.53/32 dev lo");
+            run("ip address add 192.0.2.1/24 dev far");
+            assertThat(doctor(false, false, flags.split(" ", -1)))
+                    .startsWith(place == null ? NOTHING : "0: note: anyone who reaches " + place + " can read ");
         });
     }
 

@@ -152,6 +152,19 @@ class HostWatchTest {
     }
 
     @Test
+    void routeThatTheOwnSubnetHidesIsNamed() throws Exception {
+        Config config = FreshHost.reader()
+                .read(List.of("--subnet=10.42.1.0/24", "--overlay-cidr=10.42.0.0/16", "--bridge=mybr0"), Map.of());
+        onAHost(() -> {
+            run("ip route add 10.42.0.0/20 dev far");
+            assertThat(new HiddenRoutes(kernel, config, config.subnets()).find(kernel.dump(), List.of()))
+                    .extracting(Problem::text)
+                    .containsExactly(
+                            "the subnet 10.42.1.0/24 of this host hides a part of another route, to 10.42.0.0/20");
+        });
+    }
+
+    @Test
     void routeAroundAMeshWithoutOverlayIsNoProblem() throws Exception {
         Config config = FreshHost.reader().read(List.of("--subnet=10.42.1.0/24"), Map.of());
         onAHost(() -> {
