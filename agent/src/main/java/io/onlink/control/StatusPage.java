@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 public final class StatusPage {
     /** The labels in the order of their lines. */
     private static final List<String> ORDER = List.of(
-            ("loop http gossip seeds address subnet filter access tunnel view cached routes absent isolated name trouble"
-                            + " peer carrier refused encrypt overlay lan bridge nat dns cni workload host path")
+            ("loop http gossip seeds address subnet filter access tunnel view cached routes absent isolated name"
+                            + " trouble peer carrier refused encrypt overlay lan bridge nat dns cni workload host path")
                     .split(" "));
 
     /** The lines that the HTTP port does not show. */

@@ -71,7 +71,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 });
     }
 
-    /** The rejections that the host {@code self} reports. While its own claim loses, it blames no other host for that. */
+    /** The rejections that the host {@code self} reports. If its own claim has lost, it does not blame the winner. */
     public List<Rejection> reportedBy(String self) {
         if (!hasLost(self)) {
             return rejections;
