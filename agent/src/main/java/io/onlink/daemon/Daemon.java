@@ -319,7 +319,7 @@ public final class Daemon {
         start(startup, subsystems, sockets, driver);
         startup.memory().started(self.nodeIp(), startup.nodeKey().key());
         LOG.info(
-                "node {} at {} advertises {} (onlink {}, protocol 114, {} seeds)",
+                "node {} at {} advertises {} (onlink {}, {} seeds)",
                 self.name(),
                 self.nodeIp(),
                 self.subnets(),

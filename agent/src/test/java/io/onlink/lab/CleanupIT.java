@@ -29,7 +29,7 @@ class CleanupIT extends OnHosts {
         String[] flags = {"--node-ip", "172.31.7.1", "--subnet", "10.42.1.0/24", "--bridge", "mybr0"};
         Process agent = net.start(1, net.agentCommand(1, flags));
         net.agent(2);
-        net.awaitLog(1, "ip route add 10.42.2.0/24 via 172.31.7.2");
+        net.awaitLog(1, "added the route to 10.42.2.0/24 via 172.31.7.2");
         agent.destroyForcibly().waitFor();
         assertThat(addresses("tunl0")).isEqualTo("10.42.77.0/32\n10.42.1.0/32\n");
 
@@ -83,7 +83,7 @@ class CleanupIT extends OnHosts {
         String[] flags = {"--node-ip", "172.31.7.1", "--subnet", "10.42.1.0/24", "--bridge", "mybr0"};
         Process agent = net.start(1, net.agentCommand(1, flags));
         net.agent(2);
-        net.awaitLog(1, "ip route add 10.42.2.0/24");
+        net.awaitLog(1, "added the route to 10.42.2.0/24");
         agent.destroyForcibly().waitFor();
         // An agent records the host's original state, so that "onlink cleanup" can restore it. The restarted agent must
         // not mistake the changes that the killed agent made for that original state.

@@ -129,7 +129,7 @@ class FaultsIT extends OnHosts {
                 thaw.destroy();
                 Netns.run("fsfreeze", "--unfreeze", disk);
             }
-            net.awaitLog(1, "ip route add 10.42.3.0/24 via 172.31.7.3");
+            net.awaitLog(1, "added the route to 10.42.3.0/24 via 172.31.7.3");
             await().atMost(Netns.SOON)
                     .untilAsserted(() -> assertThat(net.dir(1).resolve("seniority"))
                             .content()

@@ -61,7 +61,9 @@ class KeysIT extends OnHosts {
                 .untilAsserted(() -> assertThat(net.onlink(2, "status")).doesNotContain("cannot be used"));
         assertThat(agents[0].isAlive()).isTrue();
         assertThat(net.routes(1)).isEqualTo(net.routesTo(2));
-        assertThat(net.log(1)).doesNotContain("route del");
+        assertThat(net.log(1))
+                .contains("added the route to")
+                .doesNotContainPattern("removed the (unreachable )?route to");
     }
 
     @Test

@@ -36,7 +36,9 @@ class StartIT extends OnHosts {
     private String endedCommand(String command) throws Exception {
         return net.ended(1, command.split(" ", -1))
                 .replaceAll(
-                        "(ip|sysctl) [^\n]* \\(startup\\)\n|(gossip is encrypted|INSECURE:|tunl0 is of kind|the packet guard (is|uses)) [^\n]*\n",
+                        "(ip|sysctl) [^\n]* \\(at the start\\)\n"
+                                + "|(gossip is encrypted|INSECURE:|tunl0 is of kind|the packet guard (is|uses))"
+                                + " [^\n]*\n",
                         "");
     }
 

@@ -9,6 +9,8 @@ import io.onlink.core.mesh.member.PeerState;
 import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.linux.model.Change;
+import io.onlink.linux.model.Change.SetUnreachable;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class ChangeLog {
     /** At most this many kernel changes of one reconciliation get their own log line. The rest are only counted. */
     private static final int MAX_LINES = 50;
+
+    private static final Map<String, String> VERBS = Map.of("add", "added", "replace", "replaced", "delete", "removed");
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
 
@@ -45,12 +49,30 @@ final class ChangeLog {
         Map<Ipv4, NodeName> now = new HashMap<>();
         result.view().routed().forEach(peer -> now.put(peer.nodeIp(), peer.name()));
         List<Change> applied = result.applied();
-        applied.stream().limit(MAX_LINES).forEach(change -> LOG.info("{} ({}{})", change, peerOf(change, now), reason));
+        applied.stream()
+                .limit(MAX_LINES)
+                .forEach(change -> LOG.info("{} ({}{})", inWords(change), peerOf(change, now), reason));
         if (applied.size() > MAX_LINES) {
             LOG.info("and {} more changes ({})", applied.size() - MAX_LINES, reason);
         }
         names = now;
         return rejections.pass(result.view().reportedBy(self.text()), nowNanos);
+    }
+
+    /** Describes a change of a route or nexthop object. All other changes are shown as their commands. */
+    private static String inWords(Change change) {
+        if (change instanceof SetUnreachable set && set.form() == SetUnreachable.Form.UNREACHABLE) {
+            return set.present()
+                    ? "added the unreachable route to " + set.dst() + ", which applies only if no other route does"
+                    : "removed the unreachable route to " + set.dst();
+        }
+        String verb = VERBS.get(change.operation());
+        if (verb == null) {
+            return change.toString();
+        }
+        return change.changedRoute().isPresent()
+                ? verb + " the route to " + change.changedRoute().get()
+                : verb + " the nexthop object for " + change.gateway().orElseThrow();
     }
 
     private String peerOf(Change change, Map<Ipv4, NodeName> now) {
@@ -60,13 +82,13 @@ final class ChangeLog {
     }
 
     /** Logs the peers that have stopped answering gossip, have returned or have departed since the last call. */
-    void members(MemberTable members, Map<NodeName, Departure> departures) {
+    void members(MemberTable members, Map<NodeName, Departure> departures, Duration hold) {
         for (MemberTable.Change change : members.changes()) {
             LOG.debug("{}: {} to {}: {}", change.name(), change.from(), change.to(), change.reason());
             if (change.from() == PeerState.ABSENT && change.to() == PeerState.SILENT) {
                 LOG.info("{}: its host answers again through the tunnel; restoring its routes", change.name());
             } else if (change.reason() instanceof Silence known) {
-                silent(change.name(), known);
+                silent(change.name(), known, hold);
             }
         }
         Set<NodeName> routed = departures.isEmpty() ? Set.of() : Set.copyOf(names.values());
@@ -76,19 +98,15 @@ final class ChangeLog {
         });
     }
 
-    private static void silent(NodeName name, Silence known) {
+    private static void silent(NodeName name, Silence known, Duration hold) {
+        String limit = "unless that changes, it loses its routes within " + hold.toSeconds() + " s (setting hold)";
         switch (known) {
             case REACHABLE ->
                 LOG.info("{}: its agent is silent, but its host answers through the tunnel; routes stay", name);
             case UNDERLAY ->
-                LOG.warn(
-                        "{}: its agent is silent, and its host answers, but not through the tunnel; its routes stay"
-                                + " for 'hold'",
-                        name);
+                LOG.warn("{}: its agent is silent, and its host answers, but not through the tunnel; {}", name, limit);
             case UNTRIED ->
-                LOG.warn(
-                        "{}: its agent is silent, and no packet has passed the tunnel yet; its routes stay for 'hold'",
-                        name);
+                LOG.warn("{}: its agent is silent, and no packet has passed the tunnel yet; {}", name, limit);
             default -> {}
         }
     }

@@ -123,7 +123,7 @@ final class Passes {
     private Map<NodeName, Departure> takeDepartures(long now) {
         members.expire(now);
         Map<NodeName, Departure> departures = members.departures();
-        changeLog.members(members, departures);
+        changeLog.members(members, departures, settings.hold());
         context.reconciler.departed(departures);
         adoption.claim(view().peers().stream().filter(peer -> departures.containsKey(peer.name())));
         return departures;
@@ -145,7 +145,7 @@ final class Passes {
                 adoptionEnds || !result.view().equals(view()) || !result.hops().equals(hops);
         List<Change> repairs = intended ? List.of() : drift.repairs(result, newMtu);
         remember(result);
-        String reason = repairs.isEmpty() ? trigger.label() : "drift";
+        String reason = repairs.isEmpty() ? trigger.words() : "to undo a change by another program";
         List<Rejection> rejections = changeLog.pass(reason, result, context.clock.getAsLong());
         status = statusAfter(result);
         storePeers();

@@ -4,15 +4,26 @@ import java.util.Locale;
 
 /** What has caused a pass. */
 public enum Trigger {
-    STARTUP,
+    STARTUP("at the start"),
     /** News from gossip, probes or encryption. */
-    EVENT,
+    EVENT("after news from the mesh"),
     /** A notification from the kernel. */
-    NETLINK,
+    NETLINK("after a change on this host"),
     /** A resync, a retry or another deadline. */
-    TIMER;
+    TIMER("at a scheduled check");
 
-    /** The name in log and metrics. */
+    private final String words;
+
+    Trigger(String words) {
+        this.words = words;
+    }
+
+    /** The cause as the log names it. */
+    String words() {
+        return words;
+    }
+
+    /** The name in metrics. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -348,7 +348,7 @@ public final class HostSetup {
         }
         ReconcileResult result = reconciler.reconcile(dump -> PeerView.EMPTY, dst -> false);
         for (Change change : result.applied()) {
-            LOG.info("{} (startup)", change);
+            LOG.info("{} (at the start)", change);
         }
         // If the additional tunnel link for IPv6 cannot be created, a host without an IPv4 subnet cannot start. A host
         // with an IPv4 subnet continues and reports the failure.
