@@ -165,7 +165,7 @@ public final class SeedReport implements Subsystem {
         List<Problem> problems = problem().stream().toList();
         // The text changes with the seconds.
         if (problems.isEmpty() || log.current().isEmpty() || before.isPresent() != listening.isPresent()) {
-            log.update(problems);
+            log.update(problems.stream().map(SeedReport::brief).toList());
             facts.keep(Fact.ALONE, problems);
         }
         if (hasPeer && hearsMember()) {
@@ -173,6 +173,11 @@ public final class SeedReport implements Subsystem {
         } else if (!hasPeer || !answered) {
             job.runWithin(Collections.min(List.of(WARN_AFTER.plus(alone.dividedBy(4)), LONGEST_PAUSE)));
         }
+    }
+
+    /** Log and history get only the first sentence of the advice. */
+    private static Problem brief(Problem problem) {
+        return problem.advise(problem.advice().split("\\. ", 2)[0] + ". 'onlink status' here has more advice");
     }
 
     private Optional<Contact> findListener() {
@@ -212,7 +217,7 @@ public final class SeedReport implements Subsystem {
                 .error("no answer from " + names(seeds) + " for " + seconds
                         + " s, so this host has not joined the mesh")
                 .advise(first
-                        + "the agent there may be stopped, or a firewall may drop the port (UDP and TCP); 'onlink doctor' there checks both on that host"
+                        + "'onlink doctor' there checks the agent and the firewall"
                         + nat
                         + (config.kubernetes() ? "" : ". If the seeds are gone, " + invite)));
     }

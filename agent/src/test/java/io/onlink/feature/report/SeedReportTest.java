@@ -119,8 +119,10 @@ class SeedReportTest {
             assertThat(log.taken())
                     .containsExactly(
                             "WARN no answer from 172.31.7.1:5114 for 10 s, so this host has not joined the mesh;"
-                                    + " the agent there may be stopped, or a firewall may drop the port (UDP and TCP); 'onlink doctor' there checks both on that host. If the seeds are gone, run "
-                                    + Problem.invite(SELF) + " on a member");
+                                    + " 'onlink doctor' there checks the agent and the firewall."
+                                    + " 'onlink status' here has more advice");
+            assertThat(Statuses.text(report))
+                    .contains("firewall. If the seeds are gone, run " + Problem.invite(SELF) + " on a member");
             report.afterPass(pass(true, 1));
             report.check();
             assertThat(log.taken()).singleElement().asString().startsWith("INFO resolved: no answer from");
