@@ -20,7 +20,8 @@ claim_user_commands() {
   claim "also for all pairs" soon user 0 'paths --all' "2 $NAME ok  - ok.*6 pass, 0 are bad"
   claim "ip prints this host's address" user 0 ip "^${BRIDGE_IP[a]}\$"
   claim "and that of a peer" user 0 "ip $LABEL" "^${BRIDGE_IP[b]}\$"
-  claim "ping shows that address, carrier, round trip and MTU" user 0 "ping -c2 $LABEL" "${BRIDGE_IP[b]}. by ipip: [0-9.]+ ms, MTU 14"
+  claim "ping takes that address, and shows carrier, round trip and MTU" \
+    user 0 "ping -c2 ${BRIDGE_IP[b]}" "${BRIDGE_IP[b]}. by ipip: [0-9.]+ ms, MTU 14"
   start_on a ping -q -i 0.05 -s 1200 "${BRIDGE_IP[b]}" >/dev/null 2>&1
   claim "the page of the watch has the traffic of a ping" soon has "^$LABEL .* ipip .* ms$PING_RATE$PING_RATE " page a v1/watch/80
   stop_process "$STARTED"

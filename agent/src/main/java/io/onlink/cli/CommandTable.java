@@ -234,7 +234,8 @@ final class CommandTable {
                 new Command("members", SEE, PAGE, AgentCommands::members, """
                 Show all hosts of the mesh, each with its worst problem.
                 Also names settings and keys that differ, and says whether encrypt: require is safe.
-                $ onlink members"""),
+                $ onlink members
+                $ onlink members | awk '!NF { exit } NR > 1 { print $1 }'    # only the names"""),
                 new Command(
                         "doctor",
                         SEE,
@@ -255,14 +256,16 @@ final class CommandTable {
                         $ onlink paths --all"""),
                 new Command("ping", SEE, with(PLACE, Options.PINGED, Options.COUNT), PingCommands::ping, """
                         Test the path to a peer now: carrier, round trip and MTU.
+                        An address only selects the peer: the probes go to that host, and not to a workload on it.
                         Ends with exit status 1 if the peer answers no probe. The probes are small; the MTU is the one that the agent has measured.
                         $ onlink ping b
-                        $ onlink ping -c 1 b"""),
+                        $ onlink ping -c 1 10.42.2.1"""),
                 new Command("services", SEE, PAGE, AgentCommands::services, """
                         List the services with their instances and hosts.
                         $ onlink services --json"""),
                 new Command("ip", SEE, with(PLACE, Options.OWNER), PingCommands::ip, """
-                        Print the address of a host, workload or service in the mesh.
+                        Print the address that a host, workload or service has inside the mesh.
+                        'onlink address' prints the node IP, which is outside the mesh.
                         $ onlink ip
                         $ ssh "$(onlink ip b)" uptime"""),
                 new Command("explain", SEE, with(PAGE, Options.ADDRESS, Options.FROM), AgentCommands::explain, """
@@ -389,7 +392,8 @@ final class CommandTable {
                         with(PAGE, Option.of(Setting.SEED), Option.of(Setting.NODE_IP)),
                         ThisHost::print,
                         """
-                        Print the node IP that this host has or would choose.
+                        Print the node IP that this host has or would choose: its address outside the mesh.
+                        'onlink ip' prints its address inside the mesh.
                         With --json, it also prints its name, its public address and its public node key. A grant needs these.
                         $ onlink address"""),
                 new Command("authority", BY_HAND, AUTHORITY, """

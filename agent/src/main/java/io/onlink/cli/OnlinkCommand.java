@@ -9,6 +9,7 @@ import io.onlink.base.error.Suggestions;
 import io.onlink.base.log.Journal;
 import io.onlink.cli.call.Command;
 import io.onlink.cli.call.Invocation;
+import io.onlink.cli.call.Option;
 import io.onlink.cli.call.Streams;
 import io.onlink.cli.system.RunMode;
 import java.util.ArrayList;
@@ -71,7 +72,11 @@ public final class OnlinkCommand {
             }
             Invocation call = Invocation.parse(command, words, environment, streams);
             call.refuseSecondValues();
-            return command.action().run(call);
+            try {
+                return command.action().run(call);
+            } catch (ConfigException e) {
+                throw e.suggesting(command.options().stream().map(Option::name).toList());
+            }
         }
         if (words.isEmpty() || words.get(0).startsWith("-")) {
             List<String> first = words.stream()

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -294,19 +295,20 @@ public final class MeshApi implements Subsystem {
     /** Fetches a status page of the host with this name or address. The HTTP status is 504 if no answer comes. */
     private CompletionStage<Response> statusOf(String name, Page page) {
         List<MemberStatus> all = roster.members();
-        List<NodeName> called =
+        List<NodeName> named =
                 NodeName.called(name, all.stream().map(MemberStatus::name).toList());
+        Predicate<MemberStatus> isAt = one -> one.address().shown().toString().equals(name);
+        List<NodeName> called =
+                named.isEmpty() && all.stream().noneMatch(isAt) ? status.get().called(name) : named;
         if (called.size() > 1) {
-            return now(Response.text(409, StatusPage.ambiguous(called)));
+            return now(Response.text(409, StatusPage.ambiguous(name, called)));
         }
         List<MemberStatus> found = all.stream()
-                .filter(one -> called.contains(one.name())
-                        || one.address().shown().toString().equals(name))
+                .filter(one -> called.contains(one.name()) || isAt.test(one))
                 .toList();
         List<NodeName> names = found.stream().map(MemberStatus::name).distinct().toList();
         if (names.size() > 1 && found.stream().anyMatch(one -> one.address().behindNat())) {
-            return now(Response.text(
-                    409, "several hosts have that address; give one of the names " + Problem.some(names)));
+            return now(Response.text(409, StatusPage.ambiguous(name, names)));
         }
         if (found.isEmpty()) {
             String similar = Suggestions.suggest(

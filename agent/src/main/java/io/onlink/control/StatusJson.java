@@ -65,7 +65,14 @@ public final class StatusJson {
         status.routes().stream().findFirst().ifPresent(route -> object.put("carrier", route.carrier()));
         status.relay().ifPresent(relay -> object.put("via", relay));
         object.put("reachable", status.isReachable());
+        status.paths().stream().filter(PathStatus::up).findFirst().ifPresent(path -> addRoundTrip(object, path));
         return object;
+    }
+
+    private static void addRoundTrip(Map<String, Object> object, PathStatus path) {
+        if (path.roundTripNanos() > 0) {
+            object.put("rtt_ms", TimeUnit.NANOSECONDS.toMicros(path.roundTripNanos()) / 1000.0);
+        }
     }
 
     private static Map<String, Object> addEncryption(Map<String, Object> object, PeerStatus peer) {
@@ -102,9 +109,7 @@ public final class StatusJson {
         if (path.verdict() != PathVerdict.NOT_PROBED) {
             object.put("loss", path.loss());
         }
-        if (path.roundTripNanos() > 0) {
-            object.put("rtt_ms", TimeUnit.NANOSECONDS.toMicros(path.roundTripNanos()) / 1000.0);
-        }
+        addRoundTrip(object, path);
         object.put("carrier", path.carrier());
         if (path.mtu() > 0) {
             object.put("mtu", path.mtu());

@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import io.onlink.base.error.Suggestions;
 import io.onlink.base.http.Response;
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
@@ -225,16 +226,19 @@ public final class StatusPage {
         return String.join("\n", lines) + "\n";
     }
 
-    static String ambiguous(List<NodeName> names) {
-        return "several names begin that way; give one of " + Problem.some(names);
+    static String ambiguous(String word, List<NodeName> names) {
+        return Ip.isMeant(word)
+                ? "several hosts have that address; give one of the names " + Problem.some(names)
+                : "several names begin that way; give one of " + Problem.some(names);
     }
 
     /** The answer to a command that names an unknown peer. */
     static Response noPeer(NodeStatus status, String word) {
-        List<NodeName> called = NodeName.called(word, status.names());
-        if (!called.isEmpty()) {
-            return Response.text(
-                    400, called.size() > 1 ? ambiguous(called) : word + " is this host; give the name of a peer");
+        List<NodeName> called = status.called(word);
+        if (called.size() > 1) {
+            return Response.text(400, ambiguous(word, called));
+        } else if (status.isSelf(word)) {
+            return Response.text(400, word + " is this host; give the name of a peer");
         }
         String similar = Suggestions.suggest(
                 word,

@@ -606,6 +606,14 @@ class NewHostTest {
     }
 
     @Test
+    void joinWithAnAddressNamesBothWaysIn() {
+        assertThat(run("", "join", "b", "192.0.2.1")).isEqualTo(78);
+        assertThat(printed(err))
+                .contains("ssh root@MEMBER onlink invite | onlink join\n", "onlink agent --seed MEMBER --subnet ");
+        assertThat(file("b")).doesNotExist();
+    }
+
+    @Test
     void badInputChangesNothing() {
         assertThat(join("b", "")).isEqualTo(78);
         assertThat(join("b", "hello")).isEqualTo(78);

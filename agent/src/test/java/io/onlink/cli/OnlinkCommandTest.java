@@ -61,6 +61,53 @@ class OnlinkCommandTest {
         assertThat(printed(err)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "status --jsno, --json",
+        "status -json, --json",
+        "status --output json, -o",
+        "paths --format=json, -o",
+        "ping b --count 1, -c",
+        "status --run-dri /run, --run-dir",
+        "doctor --fixx, --fix",
+        "doctor --mut 1400, --mtu",
+        "config --jsno, --json"
+    })
+    void misspeltFlagSuggestsTheRightOne(String words, String flag) {
+        assertThat(run(words.split(" ", -1))).isEqualTo(78);
+        assertThat(printed(err)).contains("this command has no such flag; did you mean " + flag + "? (");
+    }
+
+    @Test
+    void flagOfAnotherCommandIsNotSuggested() {
+        assertThat(run("leave", "--jsno")).isEqualTo(78);
+        assertThat(run("leave", "--output", "json")).isEqualTo(78);
+        assertThat(printed(err)).contains("no such flag").doesNotContain("did you mean");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ping, fd42:2::1, /v1/ping/fd42:2::1",
+        "ping, 10.42.2.0/24, /v1/ping/10.42.2.0/24",
+        "paths, fd42:2::/64, /v1/paths/to/fd42:2::/64",
+        "status, fd42:2::1, /v1/status/fd42:2::1",
+        "ip, fd42:2::1, /v1/ip/fd42:2::1"
+    })
+    void addressOrSubnetInPlaceOfANameReachesTheAgent(String command, String word, String page) throws Exception {
+        try (OneAnswer agent = new OneAnswer(directory, answers("400", "no such peer\n"))) {
+            assertThat(run(command, word, "--run-dir", directory.toString())).isEqualTo(78);
+            assertThat(agent.request()).startsWith("GET " + page + " ");
+        }
+        assertThat(printed(err)).isEqualTo("onlink: no such peer\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../leave", "10.42.2.1/24", "fd42::1 HTTP/1.1", "b c"})
+    void pingRefusesAWordThatIsNoNameOrAddress(String word) {
+        assertThat(run("ping", word, "--run-dir", directory.toString())).isEqualTo(78);
+        assertThat(printed(err)).startsWith("onlink: ping: ");
+    }
+
     @Test
     void invalidSettingsAreReportedTogether() {
         assertThat(run("agent", "--mut", "1400", "--hold", "1d")).isEqualTo(78);

@@ -10,6 +10,7 @@ import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.status.Code;
@@ -215,7 +216,8 @@ class StatusPagesTest {
                         + "'self':{'name':'a','node_ip':'192.0.2.1','subnets':['10.42.1.0/24'],'version':'0.3.0','encrypt':'off'},"
                         + "'problems':[{'code':'forwarding','severity':'error','peer':'','text':'a \\'b\\'?? c','advice':'run','command':'true'}],"
                         + "'peers':[{'name':'b','node_ip':'192.0.2.2','subnets':['10.42.2.0/24'],'silent':false,'encryption':'encrypted',"
-                        + "'encrypted_since':'1970-01-01T00:01:00Z','carrier':'gre+esp','reachable':true}],"
+                        + "'encrypted_since':'1970-01-01T00:01:00Z','carrier':'gre+esp','reachable':true,"
+                        + "'rtt_ms':0.412}],"
                         + "'lines':[{'label':'status',")
                 .endsWith("{'label':'host','text':'a \\'b\\'?? c; run: true'}]}\n");
         assertThat(StatusJson.paths(build())).contains("gre+esp", "\"encrypted\"", "1970-01-01T00:01:00Z");
@@ -270,6 +272,7 @@ class StatusPagesTest {
             a.example | 200 10.42.2.0
             web       | 200 10.42.3.0
             192.0.2.3 | 200 10.42.3.0
+            192.0.2.1 | 200 10.42.1.1
             db        | 400 several names begin that way; give one of db.east, db.west
             """)
     void uniqueFirstLabelFindsItsHost(String word, String answer) {
@@ -278,6 +281,62 @@ class StatusPagesTest {
         Response response = PingPage.address(build(), word, true);
 
         assertThat(response.status() + " " + response.body().strip()).isEqualTo(answer);
+    }
+
+    /** B has IPv6 and a LAN. C and D are in two homes, with the same private address. D and E share a router. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            10.42.2.0       | 200 b (
+            10.42.2.77      | 200 b (
+            10.42.2.0/24    | 200 b (
+            192.0.2.2       | 200 b (
+            fd42:2::1       | 200 b (
+            FD42:2:0::/64   | 200 b (
+            192.168.1.0/24  | 200 b (
+            192.168.1.200   | 200 b (
+            192.168.1.11    | 200 e (
+            203.0.113.3     | 200 c (
+            192.168.1.10    | 400 several hosts have that address; give one of the names c, d
+            203.0.113.4     | 400 several hosts have that address; give one of the names d, e
+            10.42.2.0/23    | 400 several hosts have that address; give one of the names b, c
+            10.42.1.1       | 400 10.42.1.1 is this host; give the name of a peer
+            10.42.1.0/24    | 400 10.42.1.0/24 is this host; give the name of a peer
+            192.0.2.1       | 400 192.0.2.1 is this host; give the name of a peer
+            10.42.9.1       | 400 this host has no peer '10.42.9.1'; 'onlink members' lists all hosts
+            10.42.2         | 400 this host has no peer '10.42.2'; 'onlink members' lists all hosts
+            """)
+    void pingAcceptsEveryAddressThatStatusPrints(String word, String answer) {
+        peer("b", "ipip", PathVerdict.OK);
+        peers.replaceAll(one -> one.withSubnets(List.of(Prefix.parse("10.42.2.0/24"), Prefix.parse("fd42:2::/64")))
+                .withLanRoutes(List.of(Prefix.parse("192.168.1.0/25"), Prefix.parse("192.168.1.128/25"))));
+        status.behindRouter(Ipv4.parse("203.0.113.3"), List.of(peerAtHome("c", "192.168.1.10")));
+        status.behindRouter(
+                Ipv4.parse("203.0.113.4"), List.of(peerAtHome("d", "192.168.1.10"), peerAtHome("e", "192.168.1.11")));
+
+        Response response = PingPage.ping(
+                        build(),
+                        word,
+                        (peer, family) -> CompletableFuture.completedStage(new Pings.Result(Pings.Kind.REPLY, 1)))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(response.status() + " " + response.body()).startsWith(answer);
+    }
+
+    private NodeName peerAtHome(String name, String privateIp) {
+        NodeName added = peer(name, "wireguard", PathVerdict.OK);
+        Peer peer = peers.remove(peers.size() - 1);
+        SharedNat nat = new SharedNat(false, Optional.of(Ipv4.parse(privateIp)), false, false);
+        peers.add(new Peer(added, peer.nodeIp(), peer.subnets(), 0, Set.of(), 0, List.of(), nat));
+        return added;
+    }
+
+    @Test
+    void jsonHasTheRoundTripOfEachPathThatPasses() {
+        peer("b", "ipip", PathVerdict.OK);
+        peer("c", "ipip", PathVerdict.PROTOCOL_4_DROPPED);
+
+        assertThat(StatusJson.status(build())).containsOnlyOnce("rtt_ms").containsPattern("\"rtt_ms\": ?0.412");
     }
 
     @ParameterizedTest

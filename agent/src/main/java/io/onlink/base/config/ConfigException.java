@@ -28,6 +28,12 @@ public final class ConfigException extends Exception {
         return advice;
     }
 
+    /** The same problems, with suggestions from all flags of a command. The reader of settings knows only some. */
+    public ConfigException suggesting(List<String> flags) {
+        return new ConfigException(
+                problems.stream().map(one -> Flags.suggesting(one, flags)).toList(), advice);
+    }
+
     /** The same problems, but those of these settings name no place. For values that are in no file yet. */
     public ConfigException withoutOriginOf(Set<String> keys) {
         return new ConfigException(

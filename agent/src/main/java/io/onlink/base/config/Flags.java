@@ -19,6 +19,11 @@ public final class Flags {
         }
     }
 
+    private static final String UNKNOWN = "this command has no such flag";
+
+    /** Other programs have these long names for the flags that are only short here. */
+    private static final Map<String, String> SHORT = Map.of("--output", "-o", "--format", "-o", "--count", "-c");
+
     private final Set<Setting> allowed;
     private final SettingErrors problems;
     private final RawSettings settings = new RawSettings();
@@ -72,16 +77,23 @@ public final class Flags {
         } else if (setting.isEmpty()) {
             List<String> known = allowed.stream().map(Setting::flag).toList();
             String longName = name.startsWith("--") ? name : "-" + name;
-            problems.add(
-                    withoutDashes(name),
-                    "flag " + name,
-                    "this command has no such flag" + Suggestions.suggest(longName, known));
+            problems.add(withoutDashes(name), "flag " + name, UNKNOWN + Suggestions.suggest(longName, known));
         } else if (value.isEmpty()) {
             problems.add(setting.get().key(), origin(setting.get()), "has no value");
         } else {
             settings.add(setting.get(), value.get(), origin(setting.get()));
             counts.merge(setting.get(), 1, Integer::sum);
         }
+    }
+
+    /** If the error is about an unknown flag, suggests the most similar one of {@code known}. */
+    static SettingError suggesting(SettingError error, List<String> known) {
+        String given = "--" + error.setting();
+        String letter = SHORT.getOrDefault(given, given);
+        String similar = Suggestions.suggest(known.contains(letter) ? letter : given, known);
+        return error.text().startsWith(UNKNOWN) && !similar.isEmpty()
+                ? new SettingError(error.setting(), error.origin(), UNKNOWN + similar)
+                : error;
     }
 
     private void checkRepetitions() {

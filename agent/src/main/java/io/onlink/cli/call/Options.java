@@ -21,9 +21,11 @@ public final class Options {
             "Serve metrics at the node IP, for one Prometheus: --http " + Listen.METRICS + ". Invitations carry it.");
     public static final Option EVERY = optional("--all", "", "Ask all hosts, and show who reaches whom.");
     public static final Option HOST =
-            optional("", "NAME", "The name or node IP of another host, whose agent is asked.");
-    public static final Option PEER = optional("", "NAME", "The name or node IP of a peer. Only its paths are shown.");
-    public static final Option PINGED = required("", "NAME", "The name or node IP of a peer.");
+            optional("", "NAME", "The name, an address or a subnet of another host, whose agent is asked.");
+    public static final Option PEER =
+            optional("", "NAME", "The name, an address or a subnet of a peer. Only its paths are shown.");
+    public static final Option PINGED =
+            required("", "NAME", "The name of a peer, or any address or subnet that leads to it.");
     public static final Option COUNT =
             optional("-c", "COUNT", "How many probes to send, one each second.\nDefault: 3.");
     public static final Option OWNER = optional(

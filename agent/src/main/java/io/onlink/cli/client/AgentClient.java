@@ -85,7 +85,7 @@ public final class AgentClient {
     }
 
     /** The status of that host, or else of this host. */
-    public Printout status(Optional<NodeName> host, Printout.Style style) throws ExitException {
+    public Printout status(Optional<String> host, Printout.Style style) throws ExitException {
         return page("/v1/status" + style.ending + host.map(name -> "/" + name).orElse(""));
     }
 
@@ -98,7 +98,7 @@ public final class AgentClient {
     }
 
     /** Whether that host, or else this host, has no problem. */
-    public boolean isHealthy(Optional<NodeName> host) throws ExitException {
+    public boolean isHealthy(Optional<String> host) throws ExitException {
         return (host.isPresent() ? get("/v1/check/" + host.get()) : get("/v1/check", "/readyz")).status() == OK;
     }
 
@@ -111,7 +111,7 @@ public final class AgentClient {
     }
 
     /** The paths from this host to that peer, or else to all peers. */
-    public Printout paths(Optional<NodeName> peer, Printout.Style style) throws ExitException {
+    public Printout paths(Optional<String> peer, Printout.Style style) throws ExitException {
         String to = peer.map(name -> "/to/" + name).orElse("");
         String path = "/v1/paths" + style.ending + to;
         return style == Printout.Style.TERMINAL ? page(path, "/v1/paths" + to) : page(path);
@@ -131,16 +131,15 @@ public final class AgentClient {
         return page("/v1/access" + style.ending + "/" + URLEncoder.encode(target + " " + from, StandardCharsets.UTF_8));
     }
 
-    public Ping ping(NodeName peer) throws ExitException {
+    public Ping ping(String peer) throws ExitException {
         Reply reply = get("/v1/ping/" + peer);
         boolean answered = reply.status() != GATEWAY_TIMEOUT;
         return new Ping(answered, new Printout(answered ? accepted(reply) : reply.body()));
     }
 
     /** The address of that host in the mesh, or else of this host. */
-    public Ip address(Optional<NodeName> host) throws ExitException {
-        return parse(
-                accepted(get("/v1/ip/" + host.map(NodeName::text).orElse(""))).strip(), Ip::parse);
+    public Ip address(Optional<String> host) throws ExitException {
+        return parse(accepted(get("/v1/ip/" + host.orElse(""))).strip(), Ip::parse);
     }
 
     public Printout services(Printout.Style style) throws ExitException {

@@ -48,7 +48,7 @@ public final class AgentCommands {
             }
             return watch(call, agent);
         }
-        Optional<NodeName> host = name(call, Options.HOST);
+        Optional<String> host = name(call, Options.HOST);
         Printout page = host.isEmpty() && tableStyle(call) == Printout.Style.TERMINAL
                 ? new Printout(coloured(call, agent.table(Terminal.read().columns())))
                 : agent.status(host, tableStyle(call));
@@ -212,13 +212,22 @@ public final class AgentCommands {
         return 0;
     }
 
-    /** The name of a host among the arguments; empty if there is none. */
-    static Optional<NodeName> name(Invocation call, Option argument) throws ExitException {
+    /** The argument that selects a host: a name, an address or a prefix. It is empty if there is none. */
+    static Optional<String> name(Invocation call, Option argument) throws ExitException {
         try {
-            return call.values(argument).stream().findFirst().map(NodeName::new);
+            return call.values(argument).stream().findFirst().map(AgentCommands::checked);
         } catch (IllegalArgumentException e) {
-            throw ExitException.config(call.command().name() + ": " + e.getMessage());
+            throw ExitException.config(
+                    call.command().name() + ": " + Problem.printable(String.valueOf(e.getMessage())));
         }
+    }
+
+    /** Each IPv4 address passes as a name. */
+    private static String checked(String word) {
+        if (word.contains("/")) {
+            return Prefix.parse(word).toString();
+        }
+        return word.contains(":") ? Ip.parse(word).toString() : new NodeName(word).text();
     }
 
     private static Printout.Style style(Invocation call) throws ExitException {

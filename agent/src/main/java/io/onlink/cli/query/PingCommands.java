@@ -6,7 +6,6 @@ import io.onlink.base.inet.Ip;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.call.Options;
 import io.onlink.cli.client.AgentClient;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +26,7 @@ public final class PingCommands {
             throw ExitException.config("-c: '" + Problem.printable(count) + "' is not a number from 1 to 99999");
         }
         AgentClient agent = AgentLookup.find(call);
-        NodeName peer = AgentCommands.name(call, Options.PINGED)
+        String peer = AgentCommands.name(call, Options.PINGED)
                 .orElseThrow(() -> ExitException.config("ping: give the name of a peer; 'onlink status' lists all"));
         boolean answered = false;
         long due = System.nanoTime();

@@ -48,6 +48,12 @@ public final class JoinCommand {
                     ExitException.USAGE,
                     "an invitation is secret, but other users can see arguments, and the shell keeps them in its history;"
                             + " run 'onlink join' and paste the invitation");
+        } else if (call.flags().stream().anyMatch(flag -> !flag.startsWith("-"))) {
+            throw ExitException.config(
+                    "join takes no address or other argument; it reads an invitation, which has the mesh key"
+                            + "\nWith an invitation: " + call.overSsh("MEMBER") + "invite | onlink join"
+                            + "\nWith a seed list: copy /etc/onlink/key from a member, and run:"
+                            + " onlink agent --seed MEMBER --subnet SUBNET");
         }
 
         HostSettings settings = new HostSettings(call);

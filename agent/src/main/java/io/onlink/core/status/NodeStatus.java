@@ -1,8 +1,10 @@
 package io.onlink.core.status;
 
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.member.Silence;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +23,7 @@ import java.util.stream.Stream;
  * @param ready whether the tunnel is up, the view is complete, and routes, masquerading and CNI file are in place. One
  *     broken peer does not change it. If it is false, there is an error among the problems
  * @param peers ordered by name
+ * @param behindRouter the peers behind shared NAT, by the public address of their router
  * @param refused the claims that get no route
  * @param unrouted why subnets of peers have no route
  * @param problems all of them, also those that another one explains
@@ -30,6 +34,7 @@ public record NodeStatus(
         boolean ready,
         boolean viewComplete,
         List<PeerStatus> peers,
+        Map<Ip, List<NodeName>> behindRouter,
         List<Rejection> refused,
         Map<Prefix, String> unrouted,
         List<Problem> problems,
@@ -64,31 +69,57 @@ public record NodeStatus(
                 .toList();
     }
 
-    /** Whether a person means this host by the word; see {@link NodeName#called}. */
+    /** Whether a person means this host by the word; see {@link #called}. */
     public boolean isSelf(String word) {
-        return NodeName.called(word, names()).equals(List.of(new NodeName(self.name)));
+        return called(word).equals(List.of(new NodeName(self.name)));
     }
 
-    /** The only peer with this name, first label, node IP, or address behind shared NAT. */
+    /** The peer that a person means by the word, if there is exactly one; see {@link #called}. */
     public Optional<PeerStatus> peer(String word) {
-        List<NodeName> called = NodeName.called(word, names());
+        List<NodeName> called = called(word);
         return peers.stream()
-                .filter(one -> called.equals(List.of(one.peer().name()))
-                        || one.peer().nodeIp().toString().equals(word))
-                .findFirst()
-                .or(() -> behindNatAt(word));
+                .filter(one -> called.equals(List.of(one.peer().name())))
+                .findFirst();
     }
 
-    private Optional<PeerStatus> behindNatAt(String address) {
-        List<PeerStatus> found = peers.stream()
-                .filter(one -> one.peer().hostAddress().shown().toString().equals(address))
-                .toList();
-        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+    /**
+     * The hosts that a person can mean by a name, an address or a prefix. The address of a host counts before a subnet
+     * or LAN that contains it.
+     */
+    public List<NodeName> called(String word) {
+        return Stream.of(
+                        NodeName.called(word, names()),
+                        peersWith(peer -> peer.nodeIp().toString().equals(word)),
+                        peersWith(peer -> peer.hostAddress().shown().toString().equals(word)),
+                        owners(word))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private List<NodeName> owners(String word) {
+        Prefix range;
+        try {
+            range = Prefix.parse(word.contains("/") ? word : word + (word.contains(":") ? "/128" : "/32"));
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+        if (self.nodeIp.toString().equals(word) || self.subnets.stream().anyMatch(own -> own.contains(range))) {
+            return List.of(new NodeName(self.name));
+        } else if (range.isSingleAddress() && behindRouter.containsKey(range.base())) {
+            return behindRouter.get(range.base());
+        }
+        return peersWith(peer -> peer.destinations().stream().anyMatch(range::overlaps));
+    }
+
+    private List<NodeName> peersWith(Predicate<Peer> test) {
+        return peers.stream().map(PeerStatus::peer).filter(test).map(Peer::name).toList();
     }
 
     /** The same status without the other peers. */
     public NodeStatus only(PeerStatus peer) {
-        return new NodeStatus(self, ready, viewComplete, List.of(peer), refused, unrouted, problems, facts, notProbing);
+        return new NodeStatus(
+                self, ready, viewComplete, List.of(peer), behindRouter, refused, unrouted, problems, facts, notProbing);
     }
 
     /** All measured paths, IPv4 first. */
@@ -109,6 +140,7 @@ public record NodeStatus(
         private final Map<NodeName, List<PathStatus>> paths = new HashMap<>();
         private final Map<NodeName, PairStatus> pairs = new HashMap<>();
         private final Map<Prefix, String> unrouted = new HashMap<>();
+        private final Map<Ip, List<NodeName>> behindRouter = new HashMap<>();
         private PeerView view = PeerView.EMPTY;
         private Map<NodeName, Silence> silent = Map.of();
         private boolean viewComplete;
@@ -152,6 +184,12 @@ public record NodeStatus(
             routes.computeIfAbsent(peer, any -> new ArrayList<>(1)).add(route);
         }
 
+        /** Notes the peers that are behind the router with this public address. */
+        public void behindRouter(Ipv4 router, List<NodeName> names) {
+            behindRouter.put(router, names);
+            fact("address", Problem.some(names) + " behind NAT at " + router);
+        }
+
         public void unrouted(Prefix subnet, String reason) {
             unrouted.put(subnet, reason);
         }
@@ -181,7 +219,16 @@ public record NodeStatus(
                             Optional.ofNullable(pairs.get(peer.name()))))
                     .toList();
             return new NodeStatus(
-                    self, ready, viewComplete, peers, view.rejections(), unrouted, all, facts, notProbing);
+                    self,
+                    ready,
+                    viewComplete,
+                    peers,
+                    behindRouter,
+                    view.rejections(),
+                    unrouted,
+                    all,
+                    facts,
+                    notProbing);
         }
     }
 }

@@ -160,6 +160,6 @@ public final class NatHosts implements Subsystem {
                 .forEach(host -> gossip.sourceOf(host.boot())
                         .ifPresent(router -> byRouter.computeIfAbsent(router, any -> new ArrayList<>())
                                 .add(host.name())));
-        byRouter.forEach((router, names) -> to.fact("address", Problem.some(names) + " behind NAT at " + router));
+        byRouter.forEach(to::behindRouter);
     }
 }
