@@ -39,11 +39,11 @@ import java.util.stream.Stream;
  * their definitions here.
  */
 final class CommandTable {
-    private static final String SET_UP = "Set up a mesh";
+    private static final String SEEDS = "Set up a mesh with a seed list";
+    private static final String INVITED = "Or set it up with invitations";
     private static final String SEE = "See what is going on";
-    private static final String CHANGE = "Change and remove";
-    private static final String BY_HAND = "Set up by hand";
-    private static final String RARE = "Rarely needed";
+    private static final String CHANGE = "Change this host";
+    private static final String TAKE_OUT = "Take a host out";
 
     private static final List<Option> ALL =
             Setting.commonFirst().map(Option::of).toList();
@@ -183,9 +183,34 @@ final class CommandTable {
 
     static Command root(ToIntFunction<Config> agent, Preflight preflight) {
         List<Command> commands = List.of(
+                new Command("keygen", SEEDS, List.of(), HostCommands::keygen, """
+                        Print a new mesh key.
+                        'onlink key rotate' changes the key of a mesh. To do that by hand, append the new key to the key file on every host; then move it \
+                        to the first line on every host; then remove the old key.
+                        $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
+                new Command("agent", SEEDS, ALL, call -> runAgent(agent, call), """
+                        Run the agent, which finds the other hosts and keeps the routes to them.
+                        Ctrl-C or SIGTERM stops it. Its routes then stay, and traffic goes on.
+                        Each setting is read from its flag, such as --node-ip, or else from the environment \
+                        (ONLINK_NODE_IP), or else from the YAML file (node-ip). Otherwise it has its default. \
+                        A boolean flag without a value means true.
+                        $ onlink agent --subnet 10.42.2.0/24 --seed 172.16.0.1"""),
+                new Command(
+                        "doctor",
+                        SEEDS,
+                        with(ALL, Options.FIX, Options.OPEN_FIREWALL, Options.JSON, Options.FORMAT),
+                        HostCommands::doctor,
+                        """
+                        Find what on this host blocks the mesh. Needs no running agent.
+                        On a host with join tokens, it logs in to its own sshd with a temporary key.
+                        --fix enables forwarding and loads the tunnel's module if that is needed. It also writes \
+                        files in /etc/systemd/network and /etc/NetworkManager/conf.d, so that systemd-networkd and \
+                        NetworkManager leave the mesh's links alone. With the setting cni, it lets the service write that directory.
+                        $ onlink doctor
+                        $ onlink doctor --fix"""),
                 new Command(
                         "init",
-                        SET_UP,
+                        INVITED,
                         INIT,
                         Outcome.of((call, outcome) -> new InitCommand(
                                         call, preflight, Questions.atTerminal(call.streams(), false))
@@ -197,7 +222,7 @@ final class CommandTable {
                         $ onlink init
                         $ onlink init --overlay-cidr 10.42.0.0/16 --encrypt require --open-firewall
                         $ onlink init --grants --dns --metrics --access enforce --shared-rules --allow '*:tcp/80'"""),
-                new Command("invite", SET_UP, INVITE, InviteCommand::run, """
+                new Command("invite", INVITED, INVITE, InviteCommand::run, """
                         Print an invitation for another host. It is as secret as the mesh key.
                         With grants, run it on the authority's host with a name and an address. It then chooses free subnets.
                         $ onlink invite | ssh root@NEW-HOST onlink join
@@ -205,7 +230,7 @@ final class CommandTable {
                         $ onlink invite web-1 192.0.2.9 --replace | ssh root@192.0.2.9 onlink join"""),
                 new Command(
                         "join",
-                        SET_UP,
+                        INVITED,
                         JOIN,
                         Outcome.of((call, outcome) -> new JoinCommand(call, preflight).run(outcome)),
                         """
@@ -216,9 +241,6 @@ final class CommandTable {
                         All flags of 'onlink agent' can be given. They are written to the settings file.
                         $ onlink join                # then paste the invitation
                         $ ssh root@FIRST-HOST onlink invite | onlink join --subnet 10.42.7.0/24"""),
-                new Command("token", SET_UP, TOKEN, """
-                        Let the hosts of an autoscaler join by themselves.
-                        $ onlink token create 'web-*' > user-data.yaml"""),
                 new Command(
                         "status",
                         SEE,
@@ -236,50 +258,18 @@ final class CommandTable {
                 Also names settings and keys that differ, and says whether encrypt: require is safe.
                 $ onlink members
                 $ onlink members | awk '!NF { exit } NR > 1 { print $1 }'    # only the names"""),
-                new Command(
-                        "doctor",
-                        SEE,
-                        with(ALL, Options.FIX, Options.OPEN_FIREWALL, Options.JSON, Options.FORMAT),
-                        HostCommands::doctor,
-                        """
-                        Find what on this host blocks the mesh. Needs no running agent.
-                        On a host with join tokens, it logs in to its own sshd with a temporary key.
-                        --fix enables forwarding and loads the tunnel's module if that is needed. It also writes \
-                        files in /etc/systemd/network and /etc/NetworkManager/conf.d, so that systemd-networkd and \
-                        NetworkManager leave the mesh's links alone. With the setting cni, it lets the service write that directory.
-                        $ onlink doctor
-                        $ onlink doctor --fix"""),
-                new Command("paths", SEE, with(PAGE, Options.PEER, Options.EVERY), AgentCommands::paths, """
-                        Show round trip, loss and MTU of the path to each peer.
-                        $ onlink paths
-                        $ onlink paths b
-                        $ onlink paths --all"""),
                 new Command("ping", SEE, with(PLACE, Options.PINGED, Options.COUNT), PingCommands::ping, """
                         Test the path to a peer now: carrier, round trip and MTU.
                         An address only selects the peer: the probes go to that host, and not to a workload on it.
                         Ends with exit status 1 if the peer answers no probe. The probes are small; the MTU is the one that the agent has measured.
                         $ onlink ping b
                         $ onlink ping -c 1 10.42.2.1"""),
-                new Command("services", SEE, PAGE, AgentCommands::services, """
-                        List the services with their instances and hosts.
-                        $ onlink services --json"""),
-                new Command("ip", SEE, with(PLACE, Options.OWNER), PingCommands::ip, """
-                        Print the address that a host, workload or service has inside the mesh.
-                        'onlink address' prints the node IP, which is outside the mesh.
-                        $ onlink ip
-                        $ ssh "$(onlink ip b)" uptime"""),
                 new Command("explain", SEE, with(PAGE, Options.ADDRESS, Options.FROM), AgentCommands::explain, """
                         Show how packets get to an address, or why there is no route.
                         With --from, name the access rule of this host that decides about a connection.
                         $ onlink explain b
                         $ onlink explain 10.42.2.7
                         $ onlink explain 10.42.1.2:5432 --from web-1"""),
-                new Command("history", SEE, PAGE, AgentCommands::history, """
-                        Show recent changes and their causes.
-                        $ onlink history --json"""),
-                new Command("report", SEE, PLACE, ReportCommand::run, """
-                        Print what a bug report needs. Needs no running agent, and contains no key.
-                        $ onlink report > report.txt"""),
                 new Command(
                         "monitoring",
                         SEE,
@@ -290,11 +280,7 @@ final class CommandTable {
                 Prometheus gets the list of hosts from this host's agent. If hosts serve no metrics yet, it prints the command that changes that.
                 $ onlink monitoring /srv/monitoring"""),
                 new Command(
-                        "network",
-                        "Connect containers",
-                        with(PLACE, Options.RUNTIME, Options.APPLY),
-                        AgentCommands::network,
-                        """
+                        "network", CHANGE, with(PLACE, Options.RUNTIME, Options.APPLY), AgentCommands::network, """
                         Connect Docker, Podman or CNI to the mesh.
                         Without --apply, prints the commands or the file that do it.
                         $ onlink network docker --apply
@@ -311,44 +297,15 @@ final class CommandTable {
                         $ onlink set                    # the commands for metrics, IPv6, names and encryption
                         $ onlink set encrypt=prefer names=true
                         $ onlink set seed+=192.0.2.7"""),
-                new Command(
-                        "unset",
-                        CHANGE,
-                        with(PAGE, Options.KEYS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
-                        Outcome.of((call, outcome) -> SetCommand.unset(call, outcome, preflight)),
-                        """
-                        Return settings of this host to their defaults.
-                        Works like 'onlink set'.
-                        $ onlink unset mtu"""),
-                new Command(
-                        "drain",
-                        CHANGE,
-                        with(PLACE, Options.DRAINED, Options.UNDO, Options.UNTIL_RESTART, Options.YES),
-                        DrainCommand::run,
-                        """
-                        Take this host's instances out of DNS, before you stop them.
-                        Waits up to 30 s for the name servers of all hosts, and then 5 s for the caches of clients.
-                        Ends with exit status 1 if a host has not confirmed. The drain lasts until --undo.
-                        With a name, --undo also ends with 1 if this host has no working instance of that service.
-                        $ onlink drain web
-                        $ onlink drain web --undo"""),
-                new Command("key", CHANGE, KEY, """
-                        Show or change the keys of the whole mesh.
-                        $ onlink key rotate"""),
-                new Command(
-                        "remove",
-                        CHANGE,
-                        with(PLACE, Options.MEMBER, Options.KEEP_KEY, Options.FORCE, Options.YES, Options.APPROVER),
-                        KeyCommands::remove,
-                        """
-                        Take another host out of the mesh, and change the mesh key.
-                        All hosts drop it at once. You then confirm the hosts that get the new key. Can be repeated.
-                        It names the join tokens with which a thief could fetch the new key. Revoke those first.
-                        $ onlink remove c
-                        $ onlink remove c --keep-key"""),
+                new Command("reset", TAKE_OUT, with(CLEANUP, Options.YES), ResetCommand::run, """
+                        Leave the mesh for good, and delete this host's settings, key and state.
+                        Tells the other hosts, also if the agent is stopped. If none answers, it says so first.
+                        Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes. \
+                        Refuses while containers need the network or the name server.
+                        $ onlink reset"""),
                 new Command(
                         "forget",
-                        CHANGE,
+                        TAKE_OUT,
                         with(PLACE, Options.GONE, Options.YES, Options.APPROVER),
                         KeyCommands::forget,
                         """
@@ -358,37 +315,28 @@ final class CommandTable {
                         return; for a stolen host, use 'onlink remove'.
                         $ onlink forget b c
                         $ onlink forget"""),
-                new Command("reset", CHANGE, with(CLEANUP, Options.YES), ResetCommand::run, """
-                        Leave the mesh for good, and delete this host's settings, key and state.
-                        Tells the other hosts, also if the agent is stopped. If none answers, it says so first.
-                        Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes. \
-                        Refuses while containers need the network or the name server.
-                        $ onlink reset"""),
-                new Command("agent", BY_HAND, ALL, call -> runAgent(agent, call), """
-                        Run the agent until SIGTERM or 'onlink leave'.
-                        'onlink init' and 'onlink join' write the settings that most hosts need.
-                        Each setting is read from its flag, such as --node-ip, or else from the environment \
-                        (ONLINK_NODE_IP), or else from the YAML file (node-ip). Otherwise it has its default. \
-                        A boolean flag without a value means true.
-                        $ onlink agent --subnet 10.42.2.0/24 --seed 172.16.0.1"""),
-                new Command(
-                        "config",
-                        BY_HAND,
-                        with(ALL, Options.KEY, Options.JSON, Options.FORMAT),
-                        Outcome.of(HostCommands::config),
-                        """
-                        Check the settings, and print each with its source.
-                        Reads flags, environment and files as 'onlink agent' does. Warns if encrypt: require would cut off known peers.
-                        $ onlink config --config new.yaml
-                        $ onlink config encrypt"""),
-                new Command("keygen", BY_HAND, List.of(), HostCommands::keygen, """
-                        Print a new mesh key.
-                        'onlink key rotate' changes the key of a mesh. To do that by hand, append the new key to the key file on every host; then move it \
-                        to the first line on every host; then remove the old key.
-                        $ (umask 077; onlink keygen > /etc/onlink/key)    # the first key of a mesh"""),
+                new Command("leave", TAKE_OUT, PLACE, AgentCommands::leave, """
+                        Leave the mesh: notify all peers, remove this host's Onlink routes and stop the agent.
+                        $ onlink leave"""),
+                new Command("paths", Help.DETAILS, with(PAGE, Options.PEER, Options.EVERY), AgentCommands::paths, """
+                        Show round trip, loss and MTU of the path to each peer.
+                        $ onlink paths
+                        $ onlink paths b
+                        $ onlink paths --all"""),
+                new Command("history", Help.DETAILS, PAGE, AgentCommands::history, """
+                        Show recent changes and their causes.
+                        $ onlink history --json"""),
+                new Command("services", Help.DETAILS, PAGE, AgentCommands::services, """
+                        List the services with their instances and hosts.
+                        $ onlink services --json"""),
+                new Command("ip", Help.DETAILS, with(PLACE, Options.OWNER), PingCommands::ip, """
+                        Print the address that a host, workload or service has inside the mesh.
+                        'onlink address' prints the node IP, which is outside the mesh.
+                        $ onlink ip
+                        $ ssh "$(onlink ip b)" uptime"""),
                 new Command(
                         "address",
-                        BY_HAND,
+                        Help.DETAILS,
                         with(PAGE, Option.of(Setting.SEED), Option.of(Setting.NODE_IP)),
                         ThisHost::print,
                         """
@@ -396,21 +344,69 @@ final class CommandTable {
                         'onlink ip' prints its address inside the mesh.
                         With --json, it also prints its name, its public address and its public node key. A grant needs these.
                         $ onlink address"""),
-                new Command("authority", BY_HAND, AUTHORITY, """
+                new Command(
+                        "config",
+                        Help.DETAILS,
+                        with(ALL, Options.KEY, Options.JSON, Options.FORMAT),
+                        Outcome.of(HostCommands::config),
+                        """
+                        Check the settings, and print each with its source.
+                        Reads flags, environment and files as 'onlink agent' does. Warns if encrypt: require would cut off known peers.
+                        $ onlink config --config new.yaml
+                        $ onlink config encrypt"""),
+                new Command("report", Help.DETAILS, PLACE, ReportCommand::run, """
+                        Print what a bug report needs. Needs no running agent, and contains no key.
+                        $ onlink report > report.txt"""),
+                new Command(
+                        "unset",
+                        Help.RARE,
+                        with(PAGE, Options.KEYS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
+                        Outcome.of((call, outcome) -> SetCommand.unset(call, outcome, preflight)),
+                        """
+                        Return settings of this host to their defaults.
+                        Works like 'onlink set'.
+                        $ onlink unset mtu"""),
+                new Command(
+                        "drain",
+                        Help.RARE,
+                        with(PLACE, Options.DRAINED, Options.UNDO, Options.UNTIL_RESTART, Options.YES),
+                        DrainCommand::run,
+                        """
+                        Take this host's instances out of DNS, before you stop them.
+                        Waits up to 30 s for the name servers of all hosts, and then 5 s for the caches of clients.
+                        Ends with exit status 1 if a host has not confirmed. The drain lasts until --undo.
+                        With a name, --undo also ends with 1 if this host has no working instance of that service.
+                        $ onlink drain web
+                        $ onlink drain web --undo"""),
+                new Command("token", Help.RARE, TOKEN, """
+                        Let the hosts of an autoscaler join by themselves.
+                        $ onlink token create 'web-*' > user-data.yaml"""),
+                new Command("key", Help.RARE, KEY, """
+                        Show or change the keys of the whole mesh.
+                        $ onlink key rotate"""),
+                new Command(
+                        "remove",
+                        Help.RARE,
+                        with(PLACE, Options.MEMBER, Options.KEEP_KEY, Options.FORCE, Options.YES, Options.APPROVER),
+                        KeyCommands::remove,
+                        """
+                        Take another host out of the mesh, and change the mesh key.
+                        All hosts drop it at once. You then confirm the hosts that get the new key. Can be repeated.
+                        It names the join tokens with which a thief could fetch the new key. Revoke those first.
+                        $ onlink remove c
+                        $ onlink remove c --keep-key"""),
+                new Command("authority", Help.RARE, AUTHORITY, """
                         Create and check grants, which say what a node may claim.
                         $ onlink authority init /srv/mesh"""),
-                new Command("renumber", RARE, PLACE, AgentCommands::renumber, """
+                new Command("renumber", Help.RARE, PLACE, AgentCommands::renumber, """
                         Choose another subnet, if another host has this one's.
                         Needs subnet: auto. This host's workloads then need new addresses.
                         $ onlink renumber"""),
-                new Command("rekey", RARE, PLACE, AgentCommands::rekey, """
+                new Command("rekey", Help.RARE, PLACE, AgentCommands::rekey, """
                         Replace this host's IPsec keys now. Does not change the mesh key.
                         No packet is lost, and no host is expelled. To change the mesh key, run 'onlink key rotate'.
                         $ onlink rekey"""),
-                new Command("leave", RARE, PLACE, AgentCommands::leave, """
-                        Leave the mesh: notify all peers, remove this host's Onlink routes and stop the agent.
-                        $ onlink leave"""),
-                new Command("cleanup", RARE, CLEANUP, HostCommands::cleanup, """
+                new Command("cleanup", Help.RARE, CLEANUP, HostCommands::cleanup, """
                         Remove what a stopped agent left on this host.
                         $ onlink leave; onlink cleanup"""),
                 new Command("names", Help.FOR_UNITS, PLACE, HostCommands::names, """
@@ -436,12 +432,15 @@ final class CommandTable {
                         $ onlink kubernetes"""));
         return new Command("onlink", "", commands, """
                 Connects this host to an IPIP mesh: keeps routes to the subnets of all other nodes.
-                $ onlink init                                      # on the first host
-                $ onlink invite | ssh root@NEW-HOST onlink join    # add a host
-                $ onlink status                                    # does it work?
-                $ onlink network docker --apply                    # connect Docker
-                $ onlink COMMAND --help                            # flags and examples of a command
-                $ onlink --help --all                              # also the commands that units run""");
+                'onlink help' lists the common commands, and 'onlink help --all' lists all.
+                $ (umask 077; onlink keygen > /etc/onlink/key)          # once; copy the file to each host
+                $ onlink agent --seed 192.0.2.1 --subnet 10.42.2.0/24   # on each host, with its own subnet
+                $ onlink status                                         # does it work?
+                $ onlink monitoring /srv/monitoring                     # Prometheus and Grafana
+                $ onlink reset                                          # this host goes for good
+                $ onlink forget NAME                                    # another host is gone
+                $ onlink leave                                          # this host goes, and can return
+                $ onlink help COMMAND                                   # flags and examples of a command""");
     }
 
     private static int status(Invocation call) throws ConfigException, ExitException {

@@ -21,8 +21,12 @@ final class Help {
     /** A usage line with more options than these says only {@code [OPTIONS]}. */
     private static final int MAX_IN_USAGE = 6;
 
-    /** The group of the commands that only the full help lists. */
+    static final String DETAILS = "See the details";
+    static final String RARE = "Less often needed";
     static final String FOR_UNITS = "Run by units and pods";
+
+    /** The groups of commands that only the full help lists. */
+    private static final List<String> ONLY_WITH_ALL = List.of(DETAILS, RARE, FOR_UNITS);
 
     private static final int WIDTH = 100;
 
@@ -31,7 +35,7 @@ final class Help {
     /**
      * Answers a flag such as {@code --help}, or the lack of a command. Returns the exit status.
      *
-     * @param all whether to explain the rare settings, and to list the commands that only units run
+     * @param all whether to explain the rare settings, and to list all commands
      */
     static int answer(Command command, String path, List<String> flags, boolean all, Streams streams)
             throws ExitException {
@@ -49,7 +53,7 @@ final class Help {
         return flags.isEmpty() ? ExitException.USAGE : 0;
     }
 
-    /** Leaves out the commands of units. A command that lists all settings explains the common ones, and only names the others. */
+    /** Lists only the common commands. A command that takes all settings explains only the common ones. */
     private static CommandSpec shortSpec(Command command, String path) {
         List<Option> others = Setting.commonFirst()
                 .skip(Setting.common().size())
@@ -58,7 +62,7 @@ final class Help {
         List<Option> options = new ArrayList<>(command.options());
         boolean shortened = options.containsAll(others) && options.removeAll(others);
         List<Command> commands = command.subcommands().stream()
-                .filter(one -> !one.group().equals(FOR_UNITS))
+                .filter(one -> !ONLY_WITH_ALL.contains(one.group()))
                 .toList();
         CommandSpec spec =
                 spec(new Command(command.name(), command.group(), options, command.action(), commands, command.help()));

@@ -526,19 +526,41 @@ class OnlinkCommandTest {
     }
 
     @Test
-    void helpListsTheCommands() {
+    void mainHelpHasAtMostSixteenCommandsAndBeginsWithTheSeedList() {
         assertThat(run("--help")).isZero();
-        assertThat(printed(out)).contains("agent", "leave", "status", "cleanup", "config", "--version");
-        assertThat(printed(out)).contains("\nSet up a mesh:\n  init ", "\nSee what is going on:\n  status ");
+        assertThat(listedCommands())
+                .hasSizeLessThanOrEqualTo(16)
+                .startsWith("keygen", "agent")
+                .contains("status", "monitoring", "reset", "forget", "leave");
+        assertThat(printed(out))
+                .contains("--version", "'onlink help --all'")
+                .containsSubsequence("Examples:", "keygen", "agent --seed", "status", "monitoring", "reset");
     }
 
     @Test
-    void onlyTheFullHelpListsTheCommandsOfUnits() {
-        String[] commands = {"\n  names ", "\n  bridge ", "\n  kubernetes "};
-        assertThat(run("help")).isZero();
-        assertThat(printed(out)).contains("\nRarely needed:\n  renumber ").doesNotContain(commands);
+    void fullHelpListsEachCommandAndEachHeadingOnce() {
         assertThat(run("help", "--all")).isZero();
-        assertThat(printed(out)).contains(commands);
+        assertThat(listedCommands())
+                .containsExactlyElementsOf(CommandTable.root(config -> 0).subcommands().stream()
+                        .map(Command::name)
+                        .toList());
+        assertThat(printed(out).lines().filter(line -> line.endsWith(":"))).doesNotHaveDuplicates();
+        assertThat(printed(out).lines()).allMatch(line -> line.length() <= 100);
+    }
+
+    @Test
+    void commandOutsideTheMainHelpIsSuggestedToo() {
+        assertThat(run("histroy")).isEqualTo(64);
+        assertThat(printed(err)).contains("did you mean history?");
+    }
+
+    private List<String> listedCommands() {
+        return printed(out)
+                .lines()
+                .takeWhile(line -> !line.equals("Examples:"))
+                .filter(line -> line.matches("  [a-z].*"))
+                .map(line -> line.strip().split(" ", 2)[0])
+                .toList();
     }
 
     @Test
@@ -597,7 +619,7 @@ class OnlinkCommandTest {
         run("help");
 
         assertThat(printed(out))
-                .contains("\n  status     Show", "\n  paths      Show")
+                .contains("\n  status     Show", "\n  members    Show")
                 .doesNotContainPattern("\n  [a-z]+ {10}");
     }
 
