@@ -175,8 +175,7 @@ groups:
           description: >-
             {{ $labels.instance }} has not answered for 5 minutes. Its routes stay, but new hosts are not reached from
             there. If the host is down, its subnet is unreachable.{{ if not (match ":" $labels.instance) }} If it is
-            gone for good, run "onlink forget {{ $labels.instance }}" on a member.{{ end }} First: systemctl status
-            onlink
+            gone for good, run "onlink forget {{ $labels.instance }}" on a member.{{ end }} First: onlink status
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
       - alert: OnlinkAgentsAbsent
         # No target at all, or none of a mesh that had targets an hour ago.

@@ -141,7 +141,7 @@ tests:
               description: >-
                 a has not answered for 5 minutes. Its routes stay, but new hosts are not reached from there. If the
                 host is down, its subnet is unreachable. If it is gone for good, run "onlink forget a" on a member.
-                First: systemctl status onlink
+                First: onlink status
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
     promql_expr_test:
       - eval_time: 10m
@@ -160,7 +160,7 @@ tests:
               summary: 'The Onlink agent on a host does not answer.'
               description: >-
                 192.0.2.1:5115 has not answered for 5 minutes. Its routes stay, but new hosts are not reached from
-                there. If the host is down, its subnet is unreachable. First: systemctl status onlink
+                there. If the host is down, its subnet is unreachable. First: onlink status
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
   - name: OnlinkAgentDown fires in a second mesh, and nothing else
     interval: 30s

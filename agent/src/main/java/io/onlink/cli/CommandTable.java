@@ -414,11 +414,13 @@ final class CommandTable {
                         Without systemd, run it regularly as root. To turn names on: onlink set names=true
                         $ onlink names"""),
                 new Command("bridge", Help.FOR_UNITS, ALL, HostCommands::bridge, """
-                        Create the bridge, the access rules and the masquerading. The service runs it at boot.
-                        Guests can then attach to the bridge. They reach the outside as in the last run of the agent.
+                        Create the bridge, the access rules and the masquerading.
+                        The service runs it at boot. Guests can then attach to the bridge. \
+                        They reach the outside as in the last run of the agent.
                         $ onlink bridge"""),
                 new Command("hide-links", Help.FOR_UNITS, ALL, HostCommands::hideLinks, """
-                        Keep network managers away from the links of the mesh. The service runs it for new settings.
+                        Keep network managers away from the links of the mesh.
+                        The service runs it for new settings. \
                         A link that another program has configured stays with that program.
                         $ onlink hide-links"""),
                 new Command("containers", Help.FOR_UNITS, List.of(Options.FOLLOW), HostCommands::containers, """
