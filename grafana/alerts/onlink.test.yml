@@ -147,7 +147,7 @@ tests:
       - eval_time: 10m
         expr: 'count(ALERTS{alertname!="OnlinkAgentDown"})'
         exp_samples: []
-  - name: OnlinkAgentDown advises no forget for a target without a host's name
+  - name: OnlinkAgentDown fires without the advice to forget if the instance is an address
     interval: 30s
     input_series:
       - { series: 'up{job="onlink", instance="192.0.2.1:5115"}', values: '1x4 0x60' }
@@ -162,6 +162,10 @@ tests:
                 192.0.2.1:5115 has not answered for 5 minutes. Its routes stay, but new hosts are not reached from
                 there. If the host is down, its subnet is unreachable. First: onlink status
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
+    promql_expr_test:
+      - eval_time: 10m
+        expr: 'count(ALERTS{alertname!="OnlinkAgentDown"})'
+        exp_samples: []
   - name: OnlinkAgentDown fires in a second mesh, and nothing else
     interval: 30s
     input_series:

@@ -146,7 +146,7 @@ class NewHostTest {
         assertThat(new FactsFile(StateDirectory.of(file("a/state"))).get(FactsFile.Fact.NEW_KEY))
                 .containsExactly(
                         MeshKey.parse(Files.readString(file("a/key")).strip()).fingerprint());
-        Predicate<String> shared = line -> line.matches("(?!seed|node-ip|key-file|run-dir|state-dir)[a-z].*");
+        Predicate<String> shared = line -> line.matches("(?!seed|http|node-ip|key-file|run-dir|state-dir)[a-z].*");
         assertThat(Files.readAllLines(Path.of("../deploy/onlink.yaml")))
                 .filteredOn(shared)
                 .containsExactlyInAnyOrderElementsOf(Files.readAllLines(file("a/onlink.yaml")).stream()

@@ -204,7 +204,9 @@ public final class HostCommands {
         int status = cleanup(agent);
         Optional<ExpectedHost> host = ExpectedHost.find(call, AgentClient.at(agent));
         if (host.isPresent()) {
-            call.streams().err().println("onlink: " + host.get().warning("the agent is stopped"));
+            call.streams()
+                    .err()
+                    .println("onlink: " + host.get().warning("the agent is stopped; 'onlink reset' can tell them"));
         }
         return status;
     }

@@ -36,6 +36,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.feature.access.AccessPolicy;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.address.AutoSubnet;
+import io.onlink.feature.address.GrantAdvice;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.guard.PacketGuard;
@@ -440,7 +441,10 @@ public final class DoctorChecks {
         if (overlaps != null) {
             Set<Prefix> unreachable =
                     UnreachablePrefixes.expected(config, dump, nodeIp.orElseThrow(), NameServers.of(Path.of("/")));
-            overlaps.hidden(unreachable, overlaps.bridged(dump), List.of()).stream()
+            // Without a subnet in the settings, the reader has put in an example.
+            boolean example =
+                    config.effective().stream().anyMatch(one -> one.origin().equals("example"));
+            overlaps.hidden(unreachable, example ? List.of() : overlaps.bridged(dump), List.of()).stream()
                     .filter(problem -> !problem.isNote())
                     .forEach(problems::add);
         }
@@ -500,7 +504,8 @@ public final class DoctorChecks {
     /** Checks that the service can start with its settings file. An agent that runs by hand needs no service. */
     void checkServiceStart() {
         Optional<String> unfit = Service.objection(config);
-        if (unfit.isPresent() && Files.exists(ConfigReader.DEFAULT_FILE) && isService(config)) {
+        boolean byHand = config.effective().stream().anyMatch(Config.Effective::overridesFile);
+        if (unfit.isPresent() && !byHand && isService(config)) {
             problems.add(Code.SETTINGS.error(unfit.get()));
         }
     }
@@ -510,7 +515,7 @@ public final class DoctorChecks {
         Ipv4 bound = http.on(self);
         Set<Ipv4> places = new TreeSet<>(bound.equals(Ipv4.ANY) ? dump.addresses() : Set.of(bound));
         if (places.contains(self)) {
-            config.publicIp().ifPresent(places::add);
+            GrantAdvice.of(config, self).publicIp().ifPresent(places::add);
         }
         places.stream()
                 .filter(address -> address.isPublic() && !LINK_LOCAL.contains(address))

@@ -7,7 +7,6 @@ import io.onlink.base.error.ExitException;
 import io.onlink.cli.call.Invocation;
 import io.onlink.cli.client.AgentClient;
 import io.onlink.cli.client.Answers;
-import io.onlink.cli.system.HostSettings;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.NodeKeyFile;
@@ -45,22 +44,29 @@ public record ExpectedHost(Config config, boolean hasGrants) {
     }
 
     /** Returns the stored settings with the name of the agent's last run. Without valid ones, it returns defaults. */
-    private static Config stored(Invocation call, Path state, String name) throws ConfigException, ExitException {
+    private static Config stored(Invocation call, Path state, String name) throws ConfigException {
         List<String> flags = new ArrayList<>(List.of("--node-name=" + name));
-        if (!new HostSettings(call).exist()) {
-            // The route to a seed decides which address is the node IP.
-            PeerCacheFile.read(state).stream()
-                    .filter(peer -> !peer.isBehindSharedNat())
-                    .limit(1)
-                    .forEach(peer -> flags.add("--seed=" + peer.publicGossipIp() + ":" + peer.gossipPort()));
+        Config config = read(call, state, flags);
+        if (config.seeds().stream().anyMatch(seed -> seed.address().isPresent())) {
+            return config;
         }
+        // The route to a seed decides which address is the node IP.
+        PeerCacheFile.read(state).stream()
+                .filter(peer -> !peer.isBehindSharedNat())
+                .limit(1)
+                .forEach(peer -> flags.add("--seed=" + peer.publicGossipIp() + ":" + peer.gossipPort()));
+        return read(call, state, flags);
+    }
+
+    private static Config read(Invocation call, Path state, List<String> flags) throws ConfigException {
         try {
             return new ConfigReader()
                     .readWithAnySubnet(
                             Stream.concat(flags.stream(), call.flags().stream()).toList(), call.environment());
         } catch (ConfigException mistake) {
-            flags.addAll(List.of("--config=/dev/null", "--state-dir=" + state));
-            return new ConfigReader().readWithAnySubnet(flags, Map.of());
+            Stream<String> alone = Stream.of("--config=/dev/null", "--state-dir=" + state);
+            return new ConfigReader()
+                    .readWithAnySubnet(Stream.concat(flags.stream(), alone).toList(), Map.of());
         }
     }
 

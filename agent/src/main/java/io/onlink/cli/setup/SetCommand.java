@@ -156,7 +156,7 @@ public final class SetCommand {
             changeFlags(flags, mode);
             return call.written(0);
         } else if (readOnly || !settings.exist()) {
-            throw withoutFile(settings.file(), readOnly);
+            throw withoutFile(settings.file(), readOnly, flags != null);
         }
         SettingsLock lock = SettingsLock.take(
                 settings.file(), SettingsLock.PATIENCE, call.streams().err());
@@ -184,10 +184,13 @@ public final class SetCommand {
                 "a pod gets its settings from the DaemonSet; change your chart's values, or run: " + command);
     }
 
-    private ExitException withoutFile(Path file, boolean readOnly) {
+    private ExitException withoutFile(Path file, boolean readOnly, boolean runs) {
         if (readOnly) {
             return ExitException.config(
                     "this container cannot write " + file + "; edit the file on the host, and restart the container");
+        } else if (runs) {
+            return ExitException.config(file + " has no settings, so the service gets them from its unit or from"
+                    + " /etc/default/onlink; change them there, and run 'systemctl restart onlink'");
         }
         // A repeated flag adds to a list.
         String flags = assignments.stream()

@@ -59,11 +59,12 @@ public enum RunMode {
         return Service.isInstalled() && (Service.isActive() || serviceCouldStart()) ? SERVICE : BY_HAND;
     }
 
-    /** The service needs a settings file, and no other agent may have the control socket. */
+    /** The service needs settings, and no other agent may have the control socket. */
     private static boolean serviceCouldStart() {
         try {
             return !Files.exists(Path.of(Setting.RUN_DIR.defaultText(), "onlink.sock"))
-                    && HostSettings.existIn(ConfigReader.DEFAULT_FILE);
+                    && (HostSettings.existIn(ConfigReader.DEFAULT_FILE)
+                            || HostSettings.existIn(Path.of("/etc/default/onlink")));
         } catch (ExitException unreadable) {
             return true;
         }

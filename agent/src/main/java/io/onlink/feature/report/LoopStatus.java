@@ -167,8 +167,7 @@ public final class LoopStatus implements Subsystem {
                 .about(peer.name())
                 .advise("check the host " + peer.hostAddress()
                         + ", and run 'onlink status' there; if its agent runs, it may be overloaded,"
-                        + " or a firewall may drop the gossip port, UDP or TCP."
-                        + " If its agent is stopped for good, run 'onlink reset' there");
+                        + " or a firewall may drop the gossip port, UDP or TCP");
         return state == Silence.REACHABLE ? problem.asNote() : problem;
     }
 }

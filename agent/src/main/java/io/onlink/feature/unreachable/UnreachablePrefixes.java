@@ -158,8 +158,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     /**
      * If {@code onlink forget} removed one of {@code hosts}, stops keeping a route of type "unreachable" for each
      * former peer's subnet that has no recorded owner and lies in the mesh's address range. Such a subnet cannot be
-     * matched to one of {@code hosts}, but need not be, because that command applies to all hosts that have
-     * disappeared. With {@code encrypt: require}, this method does nothing.
+     * matched to one of {@code hosts}, and its route would otherwise stay for good. The subnet of a host that is still
+     * expected has a recorded owner, unless a release before 0.6.0 saw that host die.
+     * With {@code encrypt: require}, this method does nothing.
      */
     @Override
     public void departed(Map<NodeName, Departure> hosts) {
