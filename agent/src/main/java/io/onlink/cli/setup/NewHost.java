@@ -161,7 +161,10 @@ final class NewHost {
     void start(Config config, boolean needsPeer) throws ExitException {
         AgentLocation agent = config.location();
         boolean runs = restarting || AgentClient.at(agent).isRunning();
-        if (!runs && !service) {
+        if (!runs && call.isInImage()) {
+            out.println("Now start the agent's container; see \"Container\" in docs/install.md.");
+            return;
+        } else if (!runs && !service) {
             out.println("Start the agent, which runs until Ctrl-C:");
             out.println("    onlink agent"
                     + (settings.file().equals(ConfigReader.DEFAULT_FILE)
