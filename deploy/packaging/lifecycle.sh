@@ -62,7 +62,8 @@ print_advice() {
         [ ! -e "$file" ] || echo "onlink: $file hides a file of this package; see 'Switch to the package' in /usr/share/doc/onlink/docs/install.md"
     done
     [ -e /etc/onlink/key ] ||
-        echo "onlink: next, start from a seed list as /usr/share/doc/onlink/README.md shows, or run 'onlink init' or 'onlink join'"
+        echo "onlink: next, start from a seed list as /usr/share/doc/onlink/README.md shows," \
+          "or run 'onlink init' or 'onlink join'"
 }
 
 before_removal() {
