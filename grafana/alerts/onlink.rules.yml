@@ -173,9 +173,10 @@ groups:
         annotations:
           summary: 'The Onlink agent on a host does not answer.'
           description: >-
-            {{ $labels.instance }} has not answered for 5 minutes. Its routes stay, but new hosts are not reached from
-            there. If the host is down, its subnet is unreachable.{{ if not (match ":" $labels.instance) }} If it is
-            gone for good, run "onlink forget {{ $labels.instance }}" on a member.{{ end }} First: onlink status
+            {{ $labels.instance }} has not answered for 5 minutes. If the host is down, its subnet is unreachable. If
+            only its agent is, traffic goes on, but not to new hosts. To retire a running host, run "onlink reset"
+            there.{{ if not (match ":" $labels.instance) }} If it is gone for good, run
+            "onlink forget {{ $labels.instance }}" on a member.{{ end }} First: onlink status
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
       - alert: OnlinkAgentsAbsent
         # No target at all, or none of a mesh that had targets an hour ago.

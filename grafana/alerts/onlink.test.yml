@@ -139,9 +139,9 @@ tests:
             exp_annotations:
               summary: 'The Onlink agent on a host does not answer.'
               description: >-
-                a has not answered for 5 minutes. Its routes stay, but new hosts are not reached from there. If the
-                host is down, its subnet is unreachable. If it is gone for good, run "onlink forget a" on a member.
-                First: onlink status
+                a has not answered for 5 minutes. If the host is down, its subnet is unreachable. If only its agent is,
+                traffic goes on, but not to new hosts. To retire a running host, run "onlink reset" there. If it is
+                gone for good, run "onlink forget a" on a member. First: onlink status
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
     promql_expr_test:
       - eval_time: 10m
@@ -159,8 +159,9 @@ tests:
             exp_annotations:
               summary: 'The Onlink agent on a host does not answer.'
               description: >-
-                192.0.2.1:5115 has not answered for 5 minutes. Its routes stay, but new hosts are not reached from
-                there. If the host is down, its subnet is unreachable. First: onlink status
+                192.0.2.1:5115 has not answered for 5 minutes. If the host is down, its subnet is unreachable. If only
+                its agent is, traffic goes on, but not to new hosts. To retire a running host, run "onlink reset"
+                there. First: onlink status
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentDown.md
     promql_expr_test:
       - eval_time: 10m

@@ -313,6 +313,7 @@ final class CommandTable {
                         Without a name, lists all hosts that have lost their routes without leaving. When you confirm, \
                         they raise no alert and do not stop 'onlink key rotate'. They keep the mesh key and can \
                         return; for a stolen host, use 'onlink remove'.
+                        A host that still runs keeps its routes and its alert until you run 'onlink reset' there.
                         $ onlink forget b c
                         $ onlink forget"""),
                 new Command("leave", TAKE_OUT, PLACE, AgentCommands::leave, """

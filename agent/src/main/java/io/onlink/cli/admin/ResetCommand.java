@@ -103,6 +103,9 @@ public final class ResetCommand {
         }
         if (isDefault) {
             deleteIfEmpty(Path.of(Setting.STATE_DIR.defaultText()));
+        }
+        // A package owns the directory of the settings, and the next key is copied there.
+        if (isDefault && Files.notExists(Path.of("/usr/lib/onlink"))) {
             deleteIfEmpty(settings.file().resolveSibling(""));
         }
         return call.written(undone ? 0 : ExitException.UNAVAILABLE);

@@ -84,6 +84,11 @@ final class Forget {
             out.end();
             return;
         }
+        List<NodeName> routed = silent.stream().filter(gone::containsKey).toList();
+        if (!routed.isEmpty()) {
+            out.say("The routes and the alert of " + Problem.some(routed) + " last while the tunnel there answers,"
+                    + " also after this command. To end them, run 'onlink reset' there, or switch the host off.");
+        }
         out.propose(new Forgetting(
                 parts.hosts().forgettings.nextNumber(),
                 gone.keySet().stream().limit(HostRegister.MAX_HOSTS).toList(),
@@ -153,13 +158,8 @@ final class Forget {
         }
         int count = run.names().size();
         out.say("Forgot " + count + (count == 1 ? " host" : " hosts") + " on " + (all.size() - missed.size()) + " of "
-                + all.size() + " hosts. A forgotten host can return until the mesh key is changed.");
-        List<NodeName> routed = silent().filter(run.names()::contains).toList();
-        if (!routed.isEmpty()) {
-            out.say("The routes and the alert of " + Problem.some(routed) + " last while the tunnel there answers."
-                    + " To end them, run 'onlink reset' there, or switch the host off.\nIf you have done that, they end"
-                    + " by themselves within the time of the setting 'hold', by default a minute.");
-        }
+                + all.size() + " hosts. A forgotten host can return until the mesh key is changed."
+                + "\nAn alert for a host without routes ends within about a minute.");
         if (!missed.isEmpty()) {
             out.say("These members are told when they return, or after their upgrade:\n" + Planning.list(missed));
         }
