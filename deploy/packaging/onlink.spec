@@ -60,6 +60,7 @@ if [ "$1" = 1 ] && command -v systemctl >/dev/null; then systemctl --quiet --no-
 #LIFECYCLE#
 # Only now are the files of the old version gone.
 after_unpacking
+[ -d /etc/onlink ] || install -d -m 755 /etc/onlink
 print_advice
 
 %preun
@@ -77,5 +78,6 @@ if [ "$1" = 0 ]; then
         script=/etc/onlink/undo/$script
         if [ -e "$script" ]; then timeout 300 sh "$script" && rm "$script"; fi
     done
+    rmdir /etc/onlink 2>/dev/null || true
     after_removal
 fi
