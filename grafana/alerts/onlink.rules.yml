@@ -158,7 +158,8 @@ groups:
             or on (job, instance) label_replace(instance:onlink_alone * 5, "state", "cut off", "", "")
             or on (job, instance) label_replace(
               topk by (job, instance) (1, onlink_problems{
-                code!~"no_tunnel|indirect_only|no_keys|not_encrypted|lossy|black_hole|peer_silent|no_subnet|claim"}) * 0 + 4,
+                code!~"no_tunnel|indirect_only|no_keys|not_encrypted|lossy|black_hole|peer_silent|no_subnet|claim",
+                code!="address_in_use"}) * 0 + 4,
               "state", "error: $1", "code", "(.*)")
             or on (job, instance) label_replace(instance:onlink_paths_broken * 0 + 3, "state", "paths broken", "", "")
             or on (job, instance) label_replace(2 - 1 / (instance:onlink_paths_bad > 0), "state", "some paths bad", "", "")

@@ -84,7 +84,8 @@ public record AccessPage(Config config, NodeStatus status) {
                         + "'");
             }
         }
-        Optional<NodeName> sender = Senders.of(peers).owner(flow.source());
+        Senders senders = Senders.of(peers);
+        Optional<NodeName> sender = senders.owner(flow.source());
         Map<String, Object> facts =
                 Json.object("address", flow.destination(), "port", flow.port().toString(), "source", flow.source());
         sender.ifPresent(name -> facts.put("sender", name));
@@ -98,7 +99,7 @@ public record AccessPage(Config config, NodeStatus status) {
         facts.put("reason", decision.reason());
         decision.rule().ifPresent(rule -> facts.put("rule", rule.toString()));
         if (!decision.passes()) {
-            facts.put("fix", new Denial(flow, sender, policy.ruleFor(flow, sender)).command());
+            facts.put("fix", new Denial(flow, sender, policy.ruleFor(flow, senders)).command());
         }
         List<String> problems = status.problems().stream()
                 .filter(one -> !one.isNote()

@@ -5,6 +5,7 @@ import io.onlink.base.http.Response;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Coordinator;
 import io.onlink.feature.rotation.protocol.Transcript;
@@ -53,7 +54,8 @@ final class KeysApi {
         if (mesh.hasAuthority() && request.matches("(plan/.*|describe/.*|gone.*)/" + KnownNode.NONE)) {
             return Response.text(
                     409,
-                    "this mesh has an authority, which has to sign this; run the command on the authority's host, or add --authority DIR");
+                    "this mesh has an authority, which has to sign this; run the command on the authority's host,"
+                            + " or add --authority DIR" + Problem.LOST_AUTHORITY);
         }
         BiConsumer<Coordinator, Transcript> command = command(request);
         if (command == null) {

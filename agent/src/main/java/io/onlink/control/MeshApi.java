@@ -282,8 +282,7 @@ public final class MeshApi implements Subsystem {
 
     private static String failure(Optional<Answer> answer) {
         if (answer.isEmpty()) {
-            return "its agent did not answer within 2 s; it may be restarting or overloaded, or a firewall may drop"
-                    + " gossip; see 'onlink status' there";
+            return "its agent did not answer within 2 s; see 'onlink status' there";
         }
         return switch (answer.get().outcome()) {
             case BUSY -> "its agent gets too many requests; try again";

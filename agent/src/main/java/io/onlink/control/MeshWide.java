@@ -81,9 +81,16 @@ public final class MeshWide {
     /** Each host has another address, so only the port that others can reach is compared. */
     private static String httpPort(Config config) {
         return config.http()
-                .filter(listen -> listen.address().filter(Ipv4::isLoopback).isEmpty())
+                .filter(listen -> listen.address()
+                        .filter(address -> address.isLoopback() || isInMesh(address, config))
+                        .isEmpty())
                 .map(listen -> "node-ip:" + listen.port())
                 .orElse("local");
+    }
+
+    private static boolean isInMesh(Ipv4 address, Config config) {
+        return (config.isSet(Setting.OVERLAY_CIDR) && config.overlayUnreachable() ? config.overlay() : config.subnets())
+                .stream().anyMatch(prefix -> prefix.contains(address));
     }
 
     /** The argument of {@code onlink set} that leads to a value of {@link #settings}. Empty for a list that was cut. */

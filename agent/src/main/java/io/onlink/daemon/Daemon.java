@@ -44,10 +44,12 @@ import io.onlink.feature.kubernetes.Cluster;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.NameService;
+import io.onlink.feature.report.AddressReport;
 import io.onlink.feature.report.DiskReport;
 import io.onlink.feature.report.LoopStatus;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SettingsReport;
+import io.onlink.feature.report.SharedAddresses;
 import io.onlink.feature.report.SizeReport;
 import io.onlink.feature.report.StaleSeeds;
 import io.onlink.feature.report.TokenReport;
@@ -56,6 +58,7 @@ import io.onlink.feature.rotation.protocol.Host;
 import io.onlink.feature.rotation.protocol.Self;
 import io.onlink.feature.services.LocalServices;
 import io.onlink.feature.services.Services;
+import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.AccessGap;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.HiddenServers;
@@ -185,6 +188,7 @@ public final class Daemon {
         Shared shared = new Shared(
                 resources, subsystems, events, history, watchdog, () -> control.end(End.RESTART), foundAddress);
         try (resources) {
+            history.beginRun();
             subsystems.add(new LoopStatus(
                     given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
             subsystems.add(new SettingsReport(given));
@@ -194,13 +198,15 @@ public final class Daemon {
             Startup loaded = Startup.load(given, platform, shared);
             control.addresses(loaded.links().nodeIp(), List.of());
             metrics.add(passMetrics);
+            subsystems.add(new AddressReport(loaded.links(), history));
             subsystems.add(new DiskReport(loaded.memory().directory()));
             accessGap = accessGap.isPresent() ? accessGap : AccessGap.find(given);
             accessGap.ifPresent(subsystems::add);
             ControlApi api = resources.add(new ControlApi(given, control, subsystems, watchdog, metrics, history));
             if (given.kubernetes()) {
-                subsystems.add(
-                        Cluster.ofPod(given, new Cluster.Loop(api::isReady, events::deleted, events::stop), history));
+                Runnable withdraw = () -> subsystems.find(Workloads.class).ifPresent(one -> one.leave(false));
+                Cluster.Loop loop = new Cluster.Loop(api::isReady, events::deleted, events::stop, withdraw);
+                subsystems.add(Cluster.ofPod(given, loop, history));
             }
             api.open();
             // Resources close in reverse order, so the state files are flushed before the control socket closes. The
@@ -337,7 +343,8 @@ public final class Daemon {
             GossipSockets sockets,
             GossipDriver driver,
             ControlApi api) {
-        subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds));
+        subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds, startup.register()::gone));
+        subsystems.add(new SharedAddresses(self, history));
 
         sockets.adviseBy(subsystems.add(new NatHosts(self, given.tunnel(), driver, history))::advise);
         subsystems.add(new SizeReport(driver::isFull, history));

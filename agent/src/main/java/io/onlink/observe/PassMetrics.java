@@ -71,10 +71,9 @@ public final class PassMetrics implements Source {
         }
     }
 
+    /** An unreachable route carries no traffic, and systemd-networkd deletes it at each {@code netplan apply}. */
     private void countDrift(Change repair) {
-        if (repair.changedRoute().isPresent()
-                || repair instanceof Change.SetUnreachable
-                || repair instanceof Change.ReplaceNexthop) {
+        if (repair.changedRoute().isPresent() || repair instanceof Change.ReplaceNexthop) {
             kept.add(Metric.ROUTE_DRIFT_REPAIRS, 1, HistoryRecorder.kind(repair));
         }
     }

@@ -48,6 +48,11 @@ public record Ipv4(int bits) implements Ip {
         return first != 0 && first != 127 && first < 224;
     }
 
+    /** Whether the address is in 169.254.0.0/16 (RFC 3927). */
+    public boolean isLinkLocal() {
+        return bits >>> 16 == 0xA9FE;
+    }
+
     /** Whether the address is in 127.0.0.0/8. */
     public boolean isLoopback() {
         return bits >>> 24 == 127;

@@ -25,6 +25,7 @@ import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -133,7 +134,10 @@ public final class InviteCommand {
                     retired, witnesses, issued.key(), issued.key().isPresent() ? issued.grant() : "");
         } else if (files.containsKey(Setting.AUTHORITY)) {
             throw ExitException.config(
-                    "hosts need a grant in this mesh; on the authority's host or with --authority DIR, run: onlink invite NAME ADDRESS. Add --renew for a host that has been a member");
+                    "hosts need a grant in this mesh; on the authority's host or with --authority DIR,"
+                            + " run: onlink invite NAME ADDRESS. Add --renew for a host that has been a member,"
+                            + " or --replace for"
+                            + " its successor" + Problem.LOST_AUTHORITY);
         } else if (named) {
             throw ExitException.config(
                     "this host has no authority, so an invitation cannot be limited to a name; give no arguments, or run: onlink init --grants");

@@ -22,6 +22,8 @@ final class StopSignals {
     /** Docker counts the real-time signals from this number, as glibc does. */
     private static final int RTMIN = 34;
 
+    private static final int RTMAX = 64;
+
     private final Map<String, Set<String>> byContainer = new HashMap<>();
 
     /** Takes one of Docker's events. */
@@ -50,6 +52,9 @@ final class StopSignals {
                 signal.isEmpty() ? "TERM" : signal.toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
         if (name.matches("RTMIN(\\+[0-9]{1,2})?")) {
             return Integer.toString(RTMIN + Integer.parseInt("0" + name.replaceAll("[^0-9]", "")));
+        }
+        if (name.matches("RTMAX(-[0-9]{1,2})?")) {
+            return Integer.toString(RTMAX - Integer.parseInt("0" + name.replaceAll("[^0-9]", "")));
         }
         return NAMES.contains(name) ? Integer.toString(NAMES.indexOf(name) + 1) : name;
     }

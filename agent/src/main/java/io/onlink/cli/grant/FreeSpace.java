@@ -76,9 +76,10 @@ final class FreeSpace {
     void checkSubnet(Prefix subnet) {
         for (Holder other : others) {
             if (other.overlaps(List.of(subnet)) || other.addresses().stream().anyMatch(subnet::contains)) {
-                throw new IllegalArgumentException(subnet + " is taken by " + other.name()
-                        + "; choose another subnet, or, if that holder is gone for good, first run: onlink remove "
-                        + Problem.word(other.name()) + (other.name().contains("*") ? "" : " --keep-key"));
+                String removal = ", or, if that holder is gone for good, first run: onlink remove "
+                        + Problem.word(other.name()) + (other.name().contains("*") ? "" : " --keep-key");
+                throw new IllegalArgumentException(subnet + " is taken by " + other.name() + "; choose another subnet"
+                        + (mesh.isLive(other.name()) ? "" : removal));
             }
         }
     }

@@ -76,7 +76,7 @@ public final class Doctor {
             List<Problem> all = Problem.causesAmong(
                             Stream.concat(now.problems.stream(), known).toList())
                     .stream()
-                    .map(one -> one.code().isLocal() ? one : one.asNote())
+                    .map(one -> isLocal(one) ? one : one.asNote())
                     .sorted(Comparator.comparing(Problem::isNote))
                     .toList();
             List<Problem> left =
@@ -110,6 +110,11 @@ public final class Doctor {
             boolean denied = ExitException.statusOf(e.errno()) == ExitException.NO_PERMISSION;
             throw ExitException.of(e.errno(), denied ? Privileges.read().commandDenied() : e.text());
         }
+    }
+
+    private static boolean isLocal(Problem problem) {
+        return problem.code().isLocal()
+                || (problem.code() == Code.ADDRESS_IN_USE && problem.subject().isEmpty());
     }
 
     private static String check(Problem problem) {

@@ -11,6 +11,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.system.Containers;
 import io.onlink.cli.system.NetworkManagers;
+import io.onlink.cli.system.Openings;
 import io.onlink.cli.system.Programs;
 import io.onlink.cli.system.ResolverService;
 import io.onlink.cli.system.Runtimes;
@@ -42,6 +43,8 @@ import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostWatch;
 import io.onlink.feature.hostcheck.ManagerFiles;
+import io.onlink.feature.hostcheck.firewall.MeshTraffic;
+import io.onlink.feature.report.AddressReport;
 import io.onlink.feature.unreachable.NameServers;
 import io.onlink.feature.unreachable.UnreachablePrefixes;
 import io.onlink.feature.workload.CniFiles;
@@ -93,8 +96,6 @@ public final class DoctorChecks {
     /** This file names the program with which the kernel loads modules. */
     private static final Path MODPROBE = Path.of("/proc/sys/kernel/modprobe");
 
-    private static final Prefix LINK_LOCAL = Prefix.parse("169.254.0.0/16");
-
     private static final Problem CNI_FILES = Code.WORKLOAD
             .note("the service lacks the files that let it write the CNI directory")
             .run("run", "onlink doctor --fix");
@@ -105,6 +106,11 @@ public final class DoctorChecks {
 
     private static final String KEEP_CONFIGURATION = "Onlink leaves the link to that file. Add KeepConfiguration=yes to"
             + " its section [Network], and run 'systemctl restart systemd-networkd'; see docs/takeover.md";
+
+    private static final String KEEP_WITH_NETPLAN =
+            "Onlink leaves the link to netplan. Add 'critical: true' to the link"
+                    + " in /etc/netplan, and run 'netplan generate; systemctl restart systemd-networkd';"
+                    + " see docs/takeover.md";
 
     public final List<Problem> problems = new ArrayList<>();
 
@@ -237,6 +243,12 @@ public final class DoctorChecks {
                             + " bytes in the tunnel, so larger packets are fragmented or lost")
                     .run("run", "onlink unset mtu"));
         }
+        // A mesh on link-local addresses works, so only the agent's finding is an error.
+        if (self.isLinkLocal() && config.nodeIp().isEmpty()) {
+            problems.add(Code.NODE_IP
+                    .note("the route to other hosts has the link-local source " + self)
+                    .advise(AddressReport.NO_LEASE));
+        }
         checkTraffic(links, carriers);
         Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));
         checkWorkloads(links, Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
@@ -340,12 +352,17 @@ public final class DoctorChecks {
             // them all routes over the link.
             problems.add(
                     files.contains(file.get())
-                            ? Code.NETWORKD.note(text).advise(KEEP_CONFIGURATION)
+                            ? Code.NETWORKD
+                                    .note(text)
+                                    .advise(
+                                            ManagerFiles.isGenerated(file.get())
+                                                    ? KEEP_WITH_NETPLAN
+                                                    : KEEP_CONFIGURATION)
                             : new Problem(Code.NETWORKD, stays, "", text, advice, command));
         }
         if (managed) {
             String text = "NetworkManager manages " + link + ", so it may remove the mesh's addresses and routes"
-                    + (files.isEmpty() ? "" : "; the link is configured in " + Problem.some(files));
+                    + (files.isEmpty() ? "" : "; the link is configured in " + ManagerFiles.toEdit(files));
             String command = "printf '[device-" + name + "]\\nmatch-device=interface-name:" + pattern
                     + "\\nmanaged=0\\n' > /etc/NetworkManager/conf.d/" + name
                     + ".conf; nmcli general reload; nmcli device set " + Problem.word(link) + " managed no";
@@ -373,7 +390,8 @@ public final class DoctorChecks {
         PathFacts facts = PathFacts.NONE;
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
                 .hops(carriers, links, facts, dump);
-        for (Problem problem : new HostWatch(kernel, links, carriers, config).check(dump, hops, facts, true)) {
+        HostWatch watch = new HostWatch(kernel, links, carriers, config);
+        for (Problem problem : watch.check(dump, hops, facts, true)) {
             // Disabled forwarding is no problem if the agent is allowed to enable it.
             if (problem.code() != Code.FORWARDING || !config.ipForward() || !ProcFiles.isWritable()) {
                 // A stateful firewall that accepts only replies lets tunnel traffic in only while the agents' periodic
@@ -386,9 +404,25 @@ public final class DoctorChecks {
                                 : problem);
             }
         }
+        problems.addAll(watch.closedPorts(dump, ports()));
         checkAccess(links);
         checked.addAll(List.of("settings", "MTU", "forwarding", "firewall", "connection tracking"));
         checked.add("routes to " + peers.size() + (peers.size() == 1 ? " peer" : " peers"));
+    }
+
+    /** Returns the ports that the settings open besides that of gossip, which all peers need. */
+    private List<MeshTraffic.Port> ports() {
+        Openings openings = Openings.of(config);
+        List<MeshTraffic.Port> ports = new ArrayList<>();
+        for (String port : openings.ports()) {
+            int number = Integer.parseInt(port.substring(0, port.indexOf('/')));
+            if (number != config.gossipPort()) {
+                ports.add(new MeshTraffic.Port(
+                        number, port.endsWith("tcp"), openings.services().contains(number)));
+            }
+        }
+        openings.inside().forEach(number -> ports.add(new MeshTraffic.Port(number, false, true)));
+        return ports;
     }
 
     /**
@@ -419,7 +453,7 @@ public final class DoctorChecks {
         NetworkCheck.subnetInUse(network, dump.links())
                 .map(Code.WORKLOAD::error)
                 .ifPresent(problems::add);
-        problems.addAll(NetworkCheck.read(network, dump.links()).problems());
+        problems.addAll(NetworkCheck.read(network, dump.links()).problems(config.kubernetes()));
         config.cni().map(directory -> CniFiles.others(directory, network)).ifPresent(problems::addAll);
         if (config.masquerade()) {
             try (NatTable nat = new NatTable(new NetworkRules(config, links).scope(dump.links()))) {
@@ -518,7 +552,7 @@ public final class DoctorChecks {
             GrantAdvice.of(config, self).publicIp().ifPresent(places::add);
         }
         places.stream()
-                .filter(address -> address.isPublic() && !LINK_LOCAL.contains(address))
+                .filter(address -> address.isPublic() && !address.isLinkLocal())
                 .findFirst()
                 .ifPresent(address -> problems.add(Code.HTTP_PORT
                         .note("anyone who reaches " + address + ":" + http.port() + " can read the metrics, and the"

@@ -47,9 +47,9 @@ final class LoopProblems {
                                 claim.now().name().renaming(claim.now().privateIp()))));
         if (members.keyMayBeWrong()) {
             problems.add(Code.WRONG_KEY
-                    .error(
-                            "a mesh key was deleted, and no peer answers under a remaining one; this host may have the wrong key")
-                    .advise("compare the line 'gossip' of 'onlink status' with that of another host"));
+                    .error("a mesh key was deleted, and no peer answers under a remaining one")
+                    .advise("compare the line 'gossip' of 'onlink status' with that of another host;"
+                            + " if the keys differ, restore this host's key file"));
         }
         if (!unconfirmed.isEmpty()) {
             problems.add(
@@ -60,7 +60,7 @@ final class LoopProblems {
         if (members.isolated() > 0) {
             problems.add(Code.ISOLATED
                     .error("this host may be isolated: no other node is heard, so all routes stay")
-                    .advise("check 'ip -br link' and 'ip route'; if both are right, the other hosts may be down"));
+                    .advise("'ping' to the address of another host shows whether the network works"));
         }
         return problems;
     }

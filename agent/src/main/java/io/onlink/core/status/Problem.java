@@ -24,6 +24,10 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
     public static final String COPY_KEY =
             "After a key change by hand, run 'onlink key save' on a member and copy its key file";
 
+    /** This follows an advice for the authority's host, which may be the host that is gone. */
+    public static final String LOST_AUTHORITY =
+            ". If the authority's host is lost, first restore its backup on a member; see docs/backups.md";
+
     /** A reason for {@link #untold}. */
     public static final String HEARS_NO_MEMBER = "the agent hears none of them";
 
@@ -107,11 +111,13 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
     public static List<Problem> causesAmong(Collection<Problem> all) {
         Set<List<?>> errors = new HashSet<>();
         all.stream().filter(one -> !one.isNote).forEach(one -> errors.add(List.of(one.code, one.subject)));
+        // Several subjects can share one problem.
+        Set<Problem> seen = new HashSet<>();
         return all.stream()
                 .filter(one -> one.code.causes().stream()
                         .noneMatch(cause ->
                                 errors.contains(List.of(cause, "")) || errors.contains(List.of(cause, one.subject))))
-                .distinct()
+                .filter(one -> seen.add(one.about("")))
                 .sorted(Comparator.comparing(Problem::isNote).thenComparing(Problem::code))
                 .toList();
     }

@@ -182,8 +182,8 @@ public final class AccessPolicy {
     }
 
     /** A rule that allows the flow. It has a TO, so that it opens no other host that shares the list. */
-    public AccessRule ruleFor(Flow flow, Optional<NodeName> sender) {
-        Hosts from = sender.flatMap(name -> Hosts.named(name.text())).orElse(Hosts.at(flow.source()));
+    public AccessRule ruleFor(Flow flow, Senders senders) {
+        Hosts from = senders.nameInRules(flow.source()).flatMap(Hosts::named).orElse(Hosts.at(flow.source()));
         // The host's own address also has other programs than its services.
         Optional<String> service = instances.stream()
                 .filter(one -> one.addresses().contains(flow.destination())

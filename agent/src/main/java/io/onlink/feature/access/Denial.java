@@ -29,7 +29,7 @@ public record Denial(Flow flow, Optional<NodeName> sender, AccessRule rule) {
                 .toList()) {
             Optional<NodeName> sender = senders.owner(flow.source());
             if (isDenied(flow, sender, policy)) {
-                byRule.computeIfAbsent(policy.ruleFor(flow, sender), rule -> new Denial(flow, sender, rule));
+                byRule.computeIfAbsent(policy.ruleFor(flow, senders), rule -> new Denial(flow, sender, rule));
             }
         }
         Map<AccessRule.Hosts, Long> counts =
@@ -46,7 +46,7 @@ public record Denial(Flow flow, Optional<NodeName> sender, AccessRule rule) {
         log.packets().forEach((flow, packets) -> {
             Optional<NodeName> sender = senders.owner(flow.source());
             if (isDenied(flow, sender, policy)) {
-                byRule.merge(policy.ruleFor(flow, sender).toString(), packets, Long::sum);
+                byRule.merge(policy.ruleFor(flow, senders).toString(), packets, Long::sum);
             }
         });
         return byRule.entrySet().stream()

@@ -4,6 +4,7 @@ import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.AccessRule.Hosts;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Plan;
@@ -21,8 +22,12 @@ import java.util.stream.Collectors;
 
 /** The peers' subnets with their owners. Subnets of peers do not overlap. Immutable. */
 public final class Senders {
+    /** The authority puts this in place of the * in the name of a group. */
+    private static final String RANDOM_END = "(?<=.)[0-9a-f]{8}$";
 
     private final NavigableMap<Prefix, NodeName> owners;
+
+    private final Set<NodeName> shortLived = new HashSet<>();
 
     private Senders(NavigableMap<Prefix, NodeName> owners) {
         this.owners = owners;
@@ -32,7 +37,17 @@ public final class Senders {
     public static Senders of(List<Peer> peers) {
         NavigableMap<Prefix, NodeName> owners = new TreeMap<>();
         peers.forEach(peer -> peer.subnets().forEach(subnet -> owners.put(subnet, peer.name())));
-        return new Senders(owners);
+        Senders senders = new Senders(owners);
+        peers.stream()
+                .filter(peer -> peer.features().contains(Feature.EPHEMERAL))
+                .forEach(peer -> senders.shortLived.add(peer.name()));
+        return senders;
+    }
+
+    /** Returns the owner's name for a rule. A short-lived host with a random name gets its group. */
+    Optional<String> nameInRules(Ip address) {
+        return owner(address)
+                .map(name -> shortLived.contains(name) ? name.text().replaceFirst(RANDOM_END, "*") : name.text());
     }
 
     static Senders of(Plan plan) {

@@ -2,6 +2,7 @@ package io.onlink.feature.guard;
 
 import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
@@ -208,12 +209,17 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                     .run("run", "onlink set guard=nftables"));
         }
         if (to.isThorough()) {
-            drops(droppedSources(), plan, !config.lans().isEmpty()).forEach(to::problem);
+            drops(droppedSources(), plan, !config.lans().isEmpty(), overlay()).forEach(to::problem);
         }
     }
 
+    /** Returns the range of the mesh's subnets. The default covers all private ranges, so it does not say that. */
+    private List<Prefix> overlay() {
+        return config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : List.of();
+    }
+
     /** One problem for each sender of packets that were dropped in the last minute, and still would be. */
-    static Collection<Problem> drops(Set<DroppedSource> dropped, Plan plan, boolean gateway) {
+    static Collection<Problem> drops(Set<DroppedSource> dropped, Plan plan, boolean gateway, List<Prefix> overlay) {
         Map<Ipv4, Problem> problems = new TreeMap<>();
         for (DroppedSource source : dropped.stream().limit(MAX_SOURCES).toList()) {
             Optional<NodeName> sender = peer(plan, to -> to.endpoints().contains(source.outer()));
@@ -244,13 +250,20 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                                         + "; a former gateway sends such packets for a moment when a LAN moves")
                                 .about(sender.get()));
             } else if (!sender.equals(owner)) {
+                boolean ofMesh = owner.isPresent() || overlay.stream().anyMatch(one -> one.contains(source.inner()));
+                Problem problem = Code.GUARD_DROPS
+                        .error(drops + (ofMesh ? " (" + source.outer() + ")" : "") + ": their source " + source.inner()
+                                + " is in none of its subnets")
+                        .about(sender.get());
                 problems.put(
                         source.outer(),
-                        Code.GUARD_DROPS
-                                .error(drops + ": their source " + source.inner() + " is in none of its subnets")
-                                .about(sender.get())
-                                .advise("on " + sender.get()
-                                        + ", offer that network with the setting lan, or masquerade these packets"));
+                        problem.advise(
+                                ofMesh
+                                        ? "'onlink explain " + source.inner() + "' on " + sender.get()
+                                                + " shows whether the source is on that host"
+                                        : "on " + sender.get()
+                                                + ", offer that network with the setting lan,"
+                                                + " or masquerade these packets"));
             }
         }
         return problems.values();

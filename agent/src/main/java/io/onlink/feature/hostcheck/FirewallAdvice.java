@@ -7,12 +7,16 @@ import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.firewall.BlockingRule;
 import io.onlink.feature.hostcheck.firewall.BlockingRule.Owner;
 import io.onlink.feature.hostcheck.firewall.BlockingRule.Way;
+import io.onlink.feature.hostcheck.firewall.MeshTraffic.Port;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Outer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +46,48 @@ final class FirewallAdvice {
             problems.merge(rule.base() + " " + fix, problem, (first, next) -> first.isNote() ? next : first);
         }
         return problems.values();
+    }
+
+    /** Returns a note for each base chain. It is no error, because traffic may need none of these ports. */
+    static List<Problem> closedPorts(List<BlockingRule> rules, List<Port> ports, HostFacts facts) {
+        Map<String, List<BlockingRule>> byChain = rules.stream()
+                .collect(Collectors.groupingBy(BlockingRule::base, LinkedHashMap::new, Collectors.toList()));
+        List<Problem> notes = new ArrayList<>();
+        byChain.forEach((chain, closed) -> {
+            List<String> names = new ArrayList<>();
+            Set<String> commands = new LinkedHashSet<>();
+            for (Port port : ports) {
+                for (BlockingRule rule : closed) {
+                    if (rule.outer().port() == port.number()) {
+                        names.add(port.number()
+                                + (port.tcp()
+                                        ? "/tcp for the metrics"
+                                        : port.inside() ? "/udp inside the mesh" : "/udp for a fallback"));
+                        commands.add(new FirewallAdvice(rule, facts).open(port));
+                        break;
+                    }
+                }
+            }
+            notes.add(Code.FIREWALL_PORT
+                    .note("the firewall chain " + chain + " closes ports that the settings use: "
+                            + String.join(", ", names))
+                    .run("to open them to all sources", String.join("; ", commands)));
+        });
+        return notes;
+    }
+
+    private String open(Port port) {
+        String protocol = port.tcp() ? "tcp" : "udp";
+        if (rule.owner() == Owner.UFW || rule.owner() == Owner.FIREWALLD) {
+            return OPEN;
+        } else if (!port.inside()) {
+            return port(protocol);
+        } else if (rule.owner() == Owner.NFTABLES || rule.owner() == Owner.DOCKER_NFTABLES) {
+            return "for link in " + facts.tunnel() + " 'ol-*'; do "
+                    + nft("iifname \"$link\" " + protocol + " dport " + port.number()) + "; done";
+        }
+        return "for link in " + facts.tunnel() + " ol-+; do "
+                + iptables("-i $link -p " + protocol + " --dport " + port.number()) + "; done";
     }
 
     private Problem problem() {
@@ -76,6 +122,7 @@ final class FirewallAdvice {
                     case GOSSIP_OUT -> "gossip (port " + port + ") to other hosts";
                     case FROM_PEER -> rule.outer() + " from peers";
                     case TO_PEER -> rule.outer() + " to peers";
+                    case TO_PORT -> "port " + port;
                     case TO_RESOLVER -> (port == 53 ? "DNS" : "DHCP") + " (port " + port + ") from " + link;
                     case TO_SUBNET ->
                         "packets from " + link + " to "
@@ -115,7 +162,7 @@ final class FirewallAdvice {
         return problem.run(
                 lasting + purpose,
                 switch (rule.way()) {
-                    case GOSSIP_IN, GOSSIP_OUT -> port("tcp", "udp");
+                    case GOSSIP_IN, GOSSIP_OUT, TO_PORT -> port("tcp", "udp");
                     case FROM_PEER, TO_PEER -> rule.outer().port() == 0 ? protocol() : port("udp");
                     case TO_SUBNET, FROM_SUBNET -> links("in", "out") + bridge();
                     case SUBNET_SOURCE -> links("out");

@@ -24,16 +24,7 @@ final class HostCheck {
         List<Problem> problems = new ArrayList<>();
         facts.notForwarding().forEach(path -> problems.add(notForwarding(path)));
         first(facts.detours(), (peer, link) -> problems.add(strictFilter(facts.underlay(), peer, link)));
-        first(
-                facts.sources(),
-                (peer, source) -> problems.add(Code.SOURCE
-                        .error("packets from " + facts.tunnel() + " to the peer " + peer + " have the source " + source
-                                + ", not the node IP: the peer's packet guard drops them")
-                        .run(
-                                otherNodeIp(facts, source) + "set the node IP as src of the route to " + peer
-                                        + "; until the next boot",
-                                "ip route replace $(ip -o route get " + peer + " | sed 's/ src .*//') src "
-                                        + facts.nodeIp())));
+        first(facts.sources(), (peer, wrong) -> problems.add(wrongSource(peer, wrong, facts)));
         first(facts.shadowed(), (subnet, shadow) -> problems.add(shadowed(subnet, shadow, facts)));
         if (facts.tracked() >= ALMOST_FULL) {
             String max = "net.netfilter.nf_conntrack_max";
@@ -43,15 +34,29 @@ final class HostCheck {
                     .run("to double it", "sysctl -w " + max + "=$((2 * $(sysctl -n " + max + ")))"));
         }
         problems.addAll(FirewallAdvice.problems(facts));
-        if (facts.legacyFilter()) {
-            problems.add(Code.FIREWALL_FORWARD
-                    .error(
-                            "legacy iptables has rules that drop packets, and the agent cannot read whether they affect the mesh")
-                    .advise(
-                            "check with 'iptables-legacy -S' that INPUT accepts protocol 4, and FORWARD packets from and to "
-                                    + facts.tunnel()));
-        }
         return problems;
+    }
+
+    /** The command covers all peers with the same way, and never moves the tunnel to another card. */
+    private static Problem wrongSource(Ipv4 peer, HostFacts.WrongSource wrong, HostFacts facts) {
+        Problem problem = Code.SOURCE.error("packets from " + facts.tunnel() + " to the peer " + peer
+                + " have the source " + wrong.source() + ", not the node IP: the peer's packet guard drops them");
+        String restart = otherNodeIp(facts, wrong.source());
+        if (wrong.way().isEmpty()) {
+            return problem.advise(restart + "add a route to " + peer + " through " + facts.underlay()
+                    + ", which has the node IP, with 'src " + facts.nodeIp() + "'");
+        }
+        List<String> peers = new TreeMap<>(facts.sources())
+                .entrySet().stream()
+                        .filter(one -> one.getValue().way().equals(wrong.way()))
+                        .map(one -> one.getKey().toString())
+                        .toList();
+        String route = " " + wrong.way() + " src " + facts.nodeIp();
+        return problem.run(
+                restart + "set the node IP as src of the route to " + peer + "; until the next boot",
+                peers.size() == 1
+                        ? "ip route replace " + peer + route
+                        : "for peer in " + String.join(" ", peers) + "; do ip route replace $peer" + route + "; done");
     }
 
     /** Never the setting node-ip: the address may come from DHCP, and the agent would not start without it. */
@@ -69,9 +74,12 @@ final class HostCheck {
     private static Problem shadowed(Prefix subnet, Shadows.Shadow shadow, HostFacts facts) {
         String link = shadow.exit().link();
         String right = shadow.own() ? facts.bridge() : subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh";
-        Problem problem = Code.SHADOWED.error("packets to " + (shadow.own() ? "this host's" : "the peer's") + " subnet "
-                + subnet + (link.isEmpty() ? " are refused" : " leave through " + link + ", not through " + right)
-                + ": another route or rule has priority");
+        Problem problem = (shadow.fromNodeIp() ? Code.SHADOWED_NODE_IP : Code.SHADOWED)
+                .error("packets " + (shadow.fromNodeIp() ? "from the node IP " : "") + "to "
+                        + (shadow.own() ? "this host's" : "the peer's") + " subnet "
+                        + subnet
+                        + (link.isEmpty() ? " are refused" : " leave through " + link + ", not through " + right)
+                        + ": another route or rule has priority");
         if (!shadow.exit().byRule()) {
             return problem.advise("see 'ip rule' and 'ip route get " + subnet.base() + "'");
         }
@@ -79,11 +87,13 @@ final class HostCheck {
                 .filter(prefix -> prefix.contains(subnet))
                 .findFirst()
                 .orElse(subnet);
-        return problem.run(
-                "exclude " + mesh + " in the program that manages " + link
-                        + ", such as a VPN; or until the next boot, run",
-                (subnet.family() == Family.IPV4 ? "ip" : "ip -6") + " rule add to " + mesh
-                        + " lookup main suppress_prefixlength 0");
+        // Without workloads, only a program that binds itself to the node IP is affected.
+        return (shadow.fromNodeIp() && !shadow.own() ? problem.asNote() : problem)
+                .run(
+                        "'ip rule' shows the rule; exclude " + mesh
+                                + " where that rule is configured, or until the next boot, run",
+                        (subnet.family() == Family.IPV4 ? "ip" : "ip -6") + " rule add to " + mesh
+                                + " lookup main suppress_prefixlength 0");
     }
 
     private static Problem notForwarding(String path) {

@@ -18,13 +18,12 @@ import java.util.Set;
  * @param notForwarding paths of the sysctls for forwarding that are 0, relative to {@code net.ipv4}
  * @param detours endpoints whose route leads through another link than the underlay, with the name of that link. Empty
  *     unless the underlay has a strict {@code rp_filter}
- * @param sources endpoints to which outer packets have another source than the node IP, with that source
+ * @param sources endpoints to which outer packets have another source than the node IP, with what they have
  * @param shadowed subnets whose packets go elsewhere, although their route exists
  * @param overlay the setting {@code overlay-cidr}
  * @param firewall rules that drop packets of the mesh
  * @param avoided rules that would drop them on a carrier that ranks above the tunnel
  * @param inUse the outer packets that traffic depends on now
- * @param legacyFilter whether legacy iptables has a filter table that drops packets
  * @param tracked how full the connection tracking table is, in percent; 0 if there is none
  * @param fixed addresses of this host that do not move to other hosts
  * @param detectsNodeIp whether the setting {@code node-ip} is {@code auto}
@@ -37,22 +36,34 @@ record HostFacts(
         String bridge,
         List<String> notForwarding,
         Map<Ipv4, String> detours,
-        Map<Ipv4, Ipv4> sources,
+        Map<Ipv4, WrongSource> sources,
         Map<Prefix, Shadows.Shadow> shadowed,
         List<Prefix> overlay,
         List<BlockingRule> firewall,
         List<BlockingRule> avoided,
         Set<Outer> inUse,
-        boolean legacyFilter,
         int tracked,
         Set<Ipv4> fixed,
         boolean detectsNodeIp) {
     /** The one switch for all links. */
     static final String IPV6_FORWARDING = "../ipv6/conf/all/forwarding";
 
+    /**
+     * Outer packets to a peer have this source in place of the node IP.
+     *
+     * @param way the words of {@code ip route} for the way of packets from the node IP, such as
+     *     {@code via 192.0.2.1 dev eth0}; empty if that way leads through another card
+     */
+    record WrongSource(Ipv4 source, String way) {}
+
+    /** Whether another route or rule takes the packets between workloads. */
+    boolean shadowsWorkloads() {
+        return shadowed.values().stream().anyMatch(shadow -> !shadow.fromNodeIp());
+    }
+
     /** A rule for single addresses may be intended, and a host without workloads forwards nothing. */
     boolean cutsOffWorkloads() {
-        return !shadowed.isEmpty()
+        return shadowsWorkloads()
                 || (!workloads.isEmpty()
                         && (!notForwarding.isEmpty() || firewall.stream().anyMatch(BlockingRule::dropsAllWorkloads)));
     }

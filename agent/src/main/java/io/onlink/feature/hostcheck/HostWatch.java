@@ -16,7 +16,6 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.firewall.BlockingRule;
 import io.onlink.feature.hostcheck.firewall.Firewall;
-import io.onlink.feature.hostcheck.firewall.LegacyIptables;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic.Device;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic.Remote;
@@ -33,6 +32,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -50,6 +50,10 @@ public final class HostWatch {
 
     private static final Prefix ANY = Prefix.of(Ipv4.ANY, 0);
 
+    private static final Problem LEGACY = Code.UNJUDGED
+            .note("iptables-legacy has a filter table, whose rules Onlink cannot read")
+            .advise("compare 'iptables-legacy -S' with docs/firewalls.md");
+
     private final LinuxKernel kernel;
     private final TunnelSettings settings;
     private final Carriers carriers;
@@ -62,6 +66,11 @@ public final class HostWatch {
     private final HiddenRoutes hidden;
 
     private @Nullable Firewall firewall;
+
+    /** The last check has found rules that drop these outer packets. */
+    private final Set<Outer> named = new HashSet<>();
+
+    private @Nullable HostFacts last;
     private int nextGroup;
     private Forwarding forwarding = Forwarding.UNCHECKED;
 
@@ -97,16 +106,23 @@ public final class HostWatch {
         Set<Integer> withProblems = new HashSet<>();
         Map<Forwarding.Use, Boolean> forwarded = new HashMap<>();
         List<BlockingRule> avoided = checkPreferred(hops, rules, forwarded);
+        named.clear();
         boolean cutOff = false;
+        boolean shadowed = false;
         for (int group = 0; group < groups; group++) {
             if (all || group == turn || troubled.contains(group)) {
                 List<Hop> some = hops.subList(group * GROUP, Math.min(hops.size(), (group + 1) * GROUP));
                 HostFacts facts = facts(dump, some, paths, rules, avoided);
+                facts.firewall().stream()
+                        .filter(rule -> rule.way() == BlockingRule.Way.FROM_PEER)
+                        .forEach(rule -> named.add(rule.outer()));
+                last = facts;
                 cutOff |= facts.cutsOffWorkloads();
+                shadowed |= facts.shadowsWorkloads();
                 for (Problem problem : HostCheck.problems(facts)) {
                     // These name the first peer that they affect.
-                    boolean once =
-                            Set.of(Code.SHADOWED, Code.SOURCE, Code.RP_FILTER).contains(problem.code());
+                    boolean once = Set.of(Code.SHADOWED, Code.SHADOWED_NODE_IP, Code.SOURCE, Code.RP_FILTER)
+                            .contains(problem.code());
                     if (found.putIfAbsent(once ? problem.code() : problem, problem) == null) {
                         withProblems.add(group);
                     }
@@ -114,10 +130,45 @@ public final class HostWatch {
             }
         }
         troubled = withProblems;
-        forwarding = new Forwarding(forwarded, Optional.empty(), found.containsKey(Code.SHADOWED), cutOff);
+        forwarding = new Forwarding(forwarded, Optional.empty(), shadowed, cutOff);
         hidden.find(dump, hops).forEach(problem -> found.put(problem, problem));
+        if (ProcFiles.hasLegacyFilter()) {
+            found.put(LEGACY, LEGACY);
+        }
         return Stream.concat(found.values().stream(), rules.unjudged().stream().map(Code.UNJUDGED::note))
                 .toList();
+    }
+
+    /** Returns a note for each chain that closes some of these ports. Call it after {@link #check}. */
+    public List<Problem> closedPorts(Dump dump, List<MeshTraffic.Port> ports) throws KernelException {
+        Device underlay =
+                device(LinkPlan.underlay(dump, settings).map(Link::name).orElse(""));
+        Remote peers = new Remote(ANY, ANY, device(settings.tunnel()), List.of(), List.of());
+        MeshTraffic traffic = new MeshTraffic(
+                underlay, Device.UNKNOWN, settings.nodeIp(), gossipPort, settings.firstSubnets(), List.of(peers));
+        List<BlockingRule> closed = Objects.requireNonNull(firewall).closing(traffic, ports).stream()
+                .filter(rule -> !named.contains(rule.outer()))
+                .toList();
+        return FirewallAdvice.closedPorts(closed, ports, Objects.requireNonNull(last));
+    }
+
+    /** Returns the words of {@code ip route} for this way; empty if it does not take the card of the node IP. */
+    private String way(Optional<LinuxKernel.Exit> exit, Dump dump) {
+        Link own = LinkPlan.underlay(dump, settings).orElse(null);
+        Link out = exit.flatMap(found -> dump.link(found.link())).orElse(null);
+        if (own == null || out == null) {
+            return "";
+        }
+        // A node IP on the loopback or on a dummy link belongs to all cards.
+        if (!own.equals(out) && !own.name().equals("lo") && !own.kind().equals("dummy")) {
+            return "";
+        }
+        String link = "dev " + Problem.word(out.name());
+        Ipv4 gateway = exit.orElseThrow().gateway().orElse(null);
+        if (gateway == null) {
+            return link;
+        }
+        return "via " + gateway + " " + link + (out.networks().anyMatch(one -> one.contains(gateway)) ? "" : " onlink");
     }
 
     /** As of the last {@link #check}. */
@@ -179,7 +230,7 @@ public final class HostWatch {
         boolean anySource =
                 dump.link(settings.tunnel()).map(Link::local).orElse(Ipv4.ANY).equals(Ipv4.ANY);
         Map<Ipv4, String> detours = new HashMap<>();
-        Map<Ipv4, Ipv4> sources = new HashMap<>();
+        Map<Ipv4, HostFacts.WrongSource> sources = new HashMap<>();
         Map<Integer, String> names = new HashMap<>();
         Set<String> links = new HashSet<>();
         Set<Outer> inUse = new HashSet<>();
@@ -187,17 +238,20 @@ public final class HostWatch {
         List<Remote> remotes = new ArrayList<>();
         for (Hop hop : hops) {
             Ipv4 peer = hop.way().endpoint();
+            // The reverse path filter asks with the node IP as the source, and rules of policy routing may select by
+            // it.
+            Optional<LinuxKernel.Exit> exit = kernel.exit(peer, settings.nodeIp(), names);
             String link = hop.peer().nat().there().isPresent()
                     ? underlay
-                    : kernel.linkTo(peer, names).orElse("");
+                    : exit.map(LinuxKernel.Exit::link).orElse("");
             links.add(link);
             if (strict && !underlay.isEmpty() && !link.isEmpty() && !link.equals(underlay)) {
                 detours.put(peer, link);
             }
-            if (anySource && needsNodeIp(hop)) {
+            if (anySource && needsNodeIp(hop) && takesSourceOfRoute(hop)) {
                 kernel.sourceFor(peer)
                         .filter(source -> !source.equals(settings.nodeIp()))
-                        .ifPresent(source -> sources.put(peer, source));
+                        .ifPresent(source -> sources.put(peer, new HostFacts.WrongSource(source, way(exit, dump))));
             }
             inUse.addAll(hop.way().outers());
             fallback(hop, paths).forEach(inUse::add);
@@ -238,13 +292,23 @@ public final class HostWatch {
                 rules.blocking(traffic).stream().filter(this::counts).toList(),
                 avoided,
                 inUse,
-                LegacyIptables.drops(),
                 ProcFiles.trackedPercent().orElse(0),
                 dump.links().stream()
                         .flatMap(link -> link.fixedAddresses().stream())
                         .map(Link.Address::local)
                         .collect(Collectors.toSet()),
                 detectsNodeIp);
+    }
+
+    /** The other links of the mesh have the node IP as their local address, whatever the route says. */
+    private static boolean takesSourceOfRoute(Hop hop) {
+        return wanted(hop).stream()
+                .anyMatch(way -> way.via().isTunnel() || way.outers().contains(Outer.WIREGUARD));
+    }
+
+    /** A peer needs the way in use, and would take a better one if that passed. */
+    private static List<Way> wanted(Hop hop) {
+        return hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1);
     }
 
     /** Behind shared NAT, only the tunnel itself depends on that source. It is no fault that such a host uses WireGuard. */
@@ -264,10 +328,9 @@ public final class HostWatch {
                 && !rule.link().startsWith(io.onlink.linux.model.Device.PREFIX);
     }
 
-    /** A peer needs the way in use, and would take a better one if that passed. */
     private Remote remote(Hop hop, Device link, ProbeResults paths) {
-        List<Way> wanted = hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1);
-        List<Outer> outers = Stream.concat(wanted.stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
+        List<Outer> outers = Stream.concat(
+                        wanted(hop).stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
                 .distinct()
                 .toList();
         boolean heard = paths.inUse(hop.peer().name(), hop.family()).passes();

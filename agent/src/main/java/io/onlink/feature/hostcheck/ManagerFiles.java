@@ -1,5 +1,6 @@
 package io.onlink.feature.hostcheck;
 
+import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -189,5 +190,18 @@ public final class ManagerFiles {
         } catch (PatternSyntaxException e) {
             return false;
         }
+    }
+
+    /** Returns whether netplan writes this file, so that an edit of it would not last. */
+    public static boolean isGenerated(Path file) {
+        return file.startsWith("/run") && file.getFileName().toString().matches("(10-)?netplan-.*");
+    }
+
+    /** Names the places where a person changes what these files say. */
+    public static String toEdit(List<Path> files) {
+        return Problem.some(files.stream()
+                .map(file -> isGenerated(file) ? Path.of("/etc/netplan") : file)
+                .distinct()
+                .toList());
     }
 }

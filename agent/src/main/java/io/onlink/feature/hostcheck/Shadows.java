@@ -1,5 +1,6 @@
 package io.onlink.feature.hostcheck;
 
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.route.plan.Hop;
@@ -9,6 +10,7 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.model.Via;
+import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,8 +34,9 @@ final class Shadows {
      *
      * @param own whether it is a subnet of this host
      * @param exit its link is empty if the packets are refused
+     * @param fromNodeIp whether that is true only of packets with the node IP as their source
      */
-    record Shadow(boolean own, LinuxKernel.Exit exit) {}
+    record Shadow(boolean own, LinuxKernel.Exit exit, boolean fromNodeIp) {}
 
     Shadows(LinuxKernel kernel, TunnelSettings settings) throws KernelException {
         this.kernel = kernel;
@@ -48,10 +51,34 @@ final class Shadows {
                     .flatMap(Link::allAddresses)
                     .anyMatch(address -> address.prefix().equals(subnet));
             if (onBridge && subnet.contains(workload(subnet))) {
-                toWorkloads(subnet, hops).ifPresent(exit -> found.put(subnet, new Shadow(true, exit)));
+                toWorkloads(subnet, hops).ifPresent(way -> found.put(subnet, new Shadow(true, way, false)));
+                if (found.isEmpty()) {
+                    Optional<LinuxKernel.Exit> exit = fromNodeIp(workload(subnet), settings.bridge());
+                    if (exit.isPresent() && !BridgePort.of(settings.bridge()).isEmpty()) {
+                        found.put(subnet, new Shadow(true, exit.get(), true));
+                    }
+                }
             }
         }
+        // The packets of one peer stand for all, because a rule for a source has few exceptions.
+        for (Hop hop : hops.stream()
+                .filter(one -> one.family() == Family.IPV4)
+                .limit(found.isEmpty() ? 1 : 0)
+                .toList()) {
+            Prefix subnet = hop.peer().subnets().get(0);
+            fromNodeIp(subnet.base(), hop.way().via().linkOr(settings.tunnel()))
+                    .ifPresent(exit -> found.put(subnet, new Shadow(false, exit, true)));
+        }
         return found;
+    }
+
+    /** Returns where a rule leads the packets from the node IP, such as this host's answers to its own workloads. */
+    private Optional<LinuxKernel.Exit> fromNodeIp(Ip dst, String link) throws KernelException {
+        if (dst.family() != Family.IPV4) {
+            return Optional.empty();
+        }
+        return kernel.exit(dst, settings.nodeIp(), names)
+                .filter(exit -> exit.byRule() && !exit.link().equals(link));
     }
 
     /** The packets of one peer stand for all. */
@@ -90,7 +117,7 @@ final class Shadows {
             if (exit != null
                     && route.intact()
                     && otherExit(route.dst(), route.via()).equals(Optional.of(exit))) {
-                found.put(route.dst(), new Shadow(false, exit));
+                found.put(route.dst(), new Shadow(false, exit, false));
             }
         }
         return found;

@@ -36,6 +36,7 @@ final class Api {
     private @Nullable HttpClient client;
     private byte[] trusted = {};
     private long notBefore;
+    private Duration patience = TIMEOUT;
 
     /** The clock is monotonic and counts nanoseconds. */
     Api(URI server, ServiceAccount account, LongSupplier clock) {
@@ -43,6 +44,11 @@ final class Api {
         this.account = account;
         this.clock = clock;
         this.notBefore = clock.getAsLong();
+    }
+
+    /** Later requests wait only this long for their response. */
+    void waitAtMost(Duration time) {
+        patience = time;
     }
 
     /** The API server as the variables of a pod name it. */
@@ -113,7 +119,7 @@ final class Api {
         }
         String silent = "the API server at " + server.getAuthority() + " does not answer";
         try {
-            return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return response.get(patience.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new ApiException(
                     e.getCause() instanceof SSLException tls ? silent + ": " + tls.getMessage() : silent);

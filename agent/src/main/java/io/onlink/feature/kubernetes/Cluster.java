@@ -18,6 +18,7 @@ import io.onlink.feature.Subsystem;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
+import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +55,9 @@ public final class Cluster implements Subsystem {
     /** How long the kubelet may take to pass on a key that is new in the Secret. */
     private static final Duration KEY_WAIT = Duration.ofMinutes(2);
 
+    /** A stopping agent waits this long for the API server. */
+    private static final Duration LAST_QUESTION = Duration.ofSeconds(3);
+
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
 
     private final Job job = new Job("onlink-kubernetes", this::run);
@@ -78,6 +82,7 @@ public final class Cluster implements Subsystem {
     private long ownNodeAt;
     private long addressAt;
     private long repairAt;
+    private boolean withdrawn;
     private Optional<ApiException> failure = Optional.empty();
     private volatile List<Prefix> podCidrs = List.of();
 
@@ -87,8 +92,9 @@ public final class Cluster implements Subsystem {
      * @param ready whether pods may start here
      * @param deleted takes a silent peer whose Node no longer exists
      * @param stop ends the agent, so that the kubelet starts it with new variables
+     * @param withdraw deletes the CNI file for the rest of this run; {@link #close} calls it on another thread
      */
-    public record Loop(BooleanSupplier ready, Consumer<Advertisement> deleted, Runnable stop) {}
+    public record Loop(BooleanSupplier ready, Consumer<Advertisement> deleted, Runnable stop, Runnable withdraw) {}
 
     Cluster(Config config, Api api, Loop loop, History history, LongSupplier clock, RandomGenerator random) {
         this.config = config;
@@ -157,6 +163,9 @@ public final class Cluster implements Subsystem {
                 backoff.reset();
             } catch (ApiException e) {
                 failure = Optional.of(e);
+                if (e.missing.equals("nodes")) {
+                    withdraw();
+                }
                 // Only an answer ends the failure, so the next step asks in any case.
                 ownNodeAt = now;
                 retryAt = clock.getAsLong() + backoff.next();
@@ -194,6 +203,12 @@ public final class Cluster implements Subsystem {
         if (now - ownNodeAt >= 0 && loop.ready.getAsBoolean()) {
             ClusterNode own = nodes.get(config.nodeName());
             podCidrs = own.podCidrs();
+            if (hasOtherSubnet(own)) {
+                withdraw();
+            } else if (withdrawn && !podCidrs.isEmpty()) {
+                LOG.info("the Node has its subnet again; stopping, so that the next start writes the CNI file");
+                loop.stop.run();
+            }
             if (own.networkUnavailable()) {
                 nodes.setNetworkAvailable(config.nodeName(), Instant.now());
                 LOG.info("cleared the condition NetworkUnavailable of the Node {}", config.nodeName());
@@ -203,6 +218,29 @@ public final class Cluster implements Subsystem {
         if (now - repairAt >= 0 && secret.needsRepair()) {
             repairAt = now + PERIOD.toNanos();
             secret.repair().ifPresent(done -> LOG.info("{}", done));
+        }
+    }
+
+    private boolean hasOtherSubnet(ClusterNode own) {
+        return !own.podCidrs().isEmpty() && !own.podCidrs().containsAll(config.subnets());
+    }
+
+    /** A Node that registers again gets another subnet. Without the CNI file, its pods wait for the next agent. */
+    private void withdraw() {
+        if (!withdrawn && !config.subnets().isEmpty()) {
+            withdrawn = true;
+            LOG.warn("deleting the CNI file, because the subnet may not be this Node's any more");
+            loop.withdraw.run();
+        }
+    }
+
+    /** The control plane deletes the pods of a deleted Node at once, and their tokens are then invalid. */
+    private boolean hasLostNode() {
+        nodes.api().waitAtMost(LAST_QUESTION);
+        try {
+            return hasOtherSubnet(nodes.get(config.nodeName()));
+        } catch (ApiException e) {
+            return e.missing.equals("nodes") || e.status == HttpURLConnection.HTTP_UNAUTHORIZED;
         }
     }
 
@@ -289,6 +327,8 @@ public final class Cluster implements Subsystem {
 
     @Override
     public void close() {
-        job.close();
+        if (job.stop() && !config.subnets().isEmpty() && hasLostNode()) {
+            withdraw();
+        }
     }
 }

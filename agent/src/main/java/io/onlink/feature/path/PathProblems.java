@@ -79,8 +79,8 @@ final class PathProblems {
     static Optional<Problem> of(PathStatus path, Peer peer, boolean routesGetMtu) {
         Ipv4 endpoint = peer.hostAddress().shown();
         String text = path.peer() + (path.address().family() == Family.IPV6 ? " (IPv6): " : ": ");
-        String doctor = "a firewall between this host and " + endpoint + " may drop the packets, or " + path.peer()
-                + " may lack the route back or be overloaded; 'onlink status " + path.peer() + "' shows its side";
+        String doctor = "'onlink status " + path.peer() + "' shows its side. If that names no cause, look between"
+                + " this host and " + endpoint + " with tcpdump";
         Problem problem = switch (path.verdict()) {
             case OK, NOT_PROBED, ROUTE_MISSING, AGENT_SILENT -> null;
             case PROTOCOL_4_DROPPED, ONE_WAY ->
@@ -88,22 +88,21 @@ final class PathProblems {
             case INDIRECT_ONLY ->
                 Code.INDIRECT_ONLY
                         .error(text + path.text())
-                        .advise(
-                                "connect their networks, so that 'ping " + endpoint
-                                        + "' works and gossip passes; a relay needs 'relay: auto' and the module wireguard on both, and 'relay: auto' on a host that reaches both. After a change of the mesh key, a new host waits up to a minute for its relay");
+                        .advise("'ping " + endpoint
+                                + "' shows whether their networks are connected. Without a direct way, they need"
+                                + " 'relay: auto' and the module wireguard on both, and on a host that reaches both");
             case NO_KEYS ->
                 Code.NO_KEYS.error(text + path.text()).advise("wait, or see 'onlink status' on " + path.peer());
             case GUARD_DROPS ->
                 Code.GUARD_DROPS
                         .error(text + path.text())
-                        .advise(
-                                "the sender's route may have another source than its node IP, or NAT may change the source; 'onlink doctor' on the sender finds such a route");
+                        .advise("the packets arrive with another source than the sender's node IP."
+                                + " 'onlink doctor' on the sender shows whether they leave it like that;"
+                                + " if not, NAT changes them on the way");
             case LOSSY ->
                 Code.LOSSY
                         .error(text + "many probes are lost")
-                        .advise(
-                                "the network may lose packets, or an agent may be overloaded; to test the network: ping -i 0.2 -c 100 "
-                                        + endpoint);
+                        .advise("to see whether the network loses packets too: ping -i 0.2 -c 100 " + endpoint);
             case BLACK_HOLE ->
                 routesGetMtu
                         ? Code.BLACK_HOLE.note(text + path.text() + "; its routes have that MTU")
@@ -119,7 +118,7 @@ final class PathProblems {
     /** The usual advice is about tunnels and addresses that such a pair does not use. */
     private static Problem throughNat(Problem usual, String start, Peer peer) {
         if (usual.code() == Code.LOSSY) {
-            return usual.advise("check the uplink of the host behind NAT");
+            return usual.advise("to test the uplink, ping a public host from the host behind NAT");
         }
         return peer.nat().expectsRelay()
                 ? Code.INDIRECT_ONLY
@@ -128,9 +127,8 @@ final class PathProblems {
                                 "both need 'relay: auto', and a public host that reaches both; 'onlink status' there shows whether it can relay")
                 : Code.NO_TUNNEL
                         .error(start + "NAT is between the two hosts, and no WireGuard packet passes")
-                        .advise(
-                                "both need 'wireguard: auto' and the module wireguard; if they have both, and no agent is overloaded, open "
-                                        + Outer.WIREGUARD + " of "
-                                        + (peer.nat().here() ? peer.name().text() : "this host") + " to all addresses");
+                        .advise("both need 'wireguard: auto' and the module wireguard; if they have both, open "
+                                + Outer.WIREGUARD + " of "
+                                + (peer.nat().here() ? peer.name().text() : "this host") + " to all addresses");
     }
 }

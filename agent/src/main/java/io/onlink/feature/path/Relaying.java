@@ -114,7 +114,7 @@ public final class Relaying implements Subsystem {
         String check = "check the routes and firewalls between this host and "
                 + hop.peer().hostAddress();
         if (hop.peer().nat().beside()) {
-            return "one of the two hosts may have moved to another LAN, which needs no action; otherwise " + check;
+            return "if one of the two hosts has moved to another LAN, that needs no action; otherwise " + check;
         }
         return "unless that is intended, " + check
                 + config.privateNetwork()

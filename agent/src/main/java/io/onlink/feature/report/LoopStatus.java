@@ -141,7 +141,10 @@ public final class LoopStatus implements Subsystem {
         }
         if (claim.member().equals(name) && claim.reason() != Rejection.Reason.OWN_NAME) {
             Problem own = Code.OWN_CLAIM.error("the claim of this host is refused: " + claim.text());
-            return auto && claim.reason() != Rejection.Reason.NODE_IP
+            if (claim.reason() == Rejection.Reason.NODE_IP) {
+                return own.advise("compare the addresses in 'onlink members'");
+            }
+            return auto
                     ? own.run("choose another subnet", "onlink renumber")
                     : own.advise("correct this host's settings; 'onlink config' shows them");
         }
@@ -157,6 +160,7 @@ public final class LoopStatus implements Subsystem {
                                 "run 'onlink renumber' on "
                                         + claim.member()
                                         + "; if its subnet is fixed, correct its settings";
+                            case NODE_IP -> "compare the addresses in 'onlink members'";
                             default -> "correct the settings of one of the hosts; 'onlink config' shows them";
                         });
     }
@@ -165,9 +169,8 @@ public final class LoopStatus implements Subsystem {
         Problem problem = Code.PEER_SILENT
                 .error(peer.name() + ": " + PeerStatus.describe(state))
                 .about(peer.name())
-                .advise("check the host " + peer.hostAddress()
-                        + ", and run 'onlink status' there; if its agent runs, it may be overloaded,"
-                        + " or a firewall may drop the gossip port, UDP or TCP");
+                .advise("run 'onlink doctor' on that host, " + peer.hostAddress()
+                        + "; it says whether the agent runs, and what blocks gossip there");
         return state == Silence.REACHABLE ? problem.asNote() : problem;
     }
 }

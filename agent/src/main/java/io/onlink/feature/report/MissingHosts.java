@@ -77,8 +77,8 @@ record MissingHosts(Status status, Collection<Advertisement> known, Map<NodeName
     private Problem gone(List<NodeName> gone, boolean forgetsHere) {
         boolean one = gone.size() == 1;
         String forGood = one ? "if it is gone for good" : "if they are gone for good";
-        String forget =
-                forGood + ", run '" + Problem.forget(gone) + "'" + (forgetsHere ? "" : " on the authority's host");
+        String forget = forGood + ", run '" + Problem.forget(gone) + "'"
+                + (forgetsHere ? "" : " on the authority's host" + Problem.LOST_AUTHORITY);
         boolean lostAll = known.stream().allMatch(Advertisement::isEphemeral);
         if (lostAll && one) {
             return Code.ISOLATED
@@ -88,7 +88,7 @@ record MissingHosts(Status status, Collection<Advertisement> known, Map<NodeName
         }
         if (lostAll) {
             return Code.ISOLATED
-                    .error("this host has lost all its lasting peers, so it is probably cut off: " + Problem.some(gone))
+                    .error("this host has lost all its lasting peers: " + Problem.some(gone))
                     .advise(OWN_NETWORK + ". If that works, check those hosts; " + forget);
         }
         Problem note =

@@ -58,6 +58,9 @@ public final class SeedReport implements Subsystem {
     private volatile @Nullable Membership gossip;
     private volatile boolean answered;
 
+    /** Whether this host has had a peer, in this run or the last one. */
+    private volatile boolean hadPeers;
+
     /** Whether a peer has its routes, and is heard or answers through the tunnel. */
     private volatile boolean hasPeer;
 
@@ -133,6 +136,7 @@ public final class SeedReport implements Subsystem {
         boolean now = hears || report.status().silent().containsValue(Silence.REACHABLE);
         boolean joined = !answered && (hears || report.status().viewComplete());
         answered |= joined;
+        hadPeers = hadPeers || hears || report.status().cachedPeers() > 0;
         if (now != hasPeer || joined) {
             hasPeer = now;
             aloneSince = world.clock.getAsLong();
@@ -202,13 +206,18 @@ public final class SeedReport implements Subsystem {
                 mayBeNat ? ". If this host is behind 1:1 NAT, run 'onlink set public-ip=auto'; see docs/nat.md" : "";
         boolean overloaded = membership != null && membership.overloadDelay() > 0;
         String first = overloaded ? "this agent gets too little CPU time, so wait, and see 'top'. Otherwise " : "";
+        // New connections pass, and each retry keeps the mapping of the gossip port alive.
+        String router = config.sharedNat() && hadPeers
+                ? "if this host's router has got a new address, restart the router, which may keep its old NAT"
+                        + " mappings. Otherwise "
+                : "";
         if (open != null) {
             return Optional.of(Code.NO_SEED
                     .error("no answer from " + open.ip() + ":" + open.port() + ", although its TCP port is open")
-                    .advise(first
-                            + "that agent may be overloaded, a firewall may drop UDP, or the mesh keys may differ."
-                            + " Compare the line 'gossip' of 'onlink status' on both hosts. " + Problem.COPY_KEY + nat
-                            + ". If the keys differ otherwise, " + invite));
+                    .advise(first + router
+                            + "compare the keys in the line 'gossip' of 'onlink status' on both hosts. If they are"
+                            + " equal, 'onlink doctor' there checks that agent, and its firewall for UDP" + nat + ". "
+                            + Problem.COPY_KEY + ". If the keys differ otherwise, " + invite));
         } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
             return Optional.empty();
         }

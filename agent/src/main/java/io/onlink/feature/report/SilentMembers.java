@@ -118,8 +118,8 @@ public final class SilentMembers {
                         .error("this host has no route to " + name + ", whose agent is silent; older hosts still"
                                 + " reach it")
                         .about(name)
-                        .advise("run 'onlink status' on " + name + "; if its agent runs, a firewall may drop"
-                                + " the gossip port, UDP or TCP"));
+                        .advise("run 'onlink doctor' on " + name
+                                + "; it says whether the agent runs, and what blocks gossip there"));
             }
         });
     }

@@ -4,6 +4,7 @@ import io.onlink.base.config.Seed;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.feature.Subsystem;
@@ -19,10 +20,12 @@ public final class StaleSeeds implements Subsystem {
     private final List<Seed> seeds;
     private final Advertisement self;
     private final Supplier<Set<Ipv4>> named;
+    private final Supplier<List<KnownNode>> gone;
     private volatile Collection<Advertisement> members = List.of();
 
-    /** {@code named} gives the addresses of the seeds that are DNS names. */
-    public StaleSeeds(List<Seed> seeds, Advertisement self, Supplier<Set<Ipv4>> named) {
+    /** {@code named} gives the addresses of the seeds that are DNS names; {@code gone}, the hosts expected back. */
+    public StaleSeeds(List<Seed> seeds, Advertisement self, Supplier<Set<Ipv4>> named, Supplier<List<KnownNode>> gone) {
+        this.gone = gone;
         this.seeds = seeds;
         this.self = self;
         this.named = named;
@@ -43,9 +46,11 @@ public final class StaleSeeds implements Subsystem {
                         named.get().stream(), seeds.stream().flatMap(seed -> seed.address().stream()))
                 .map(address -> address.isLoopback() ? self.nodeIp() : address)
                 .collect(Collectors.toSet());
-        if (Stream.concat(Stream.of(self), others.stream())
-                .flatMap(node -> Stream.of(node.nodeIp(), node.publicIp(), node.gossipIp()))
-                .noneMatch(addresses::contains)) {
+        // A seed that is expected back has a note of its own.
+        if (gone.get().stream().noneMatch(host -> addresses.contains(host.nodeIp()))
+                && Stream.concat(Stream.of(self), others.stream())
+                        .flatMap(node -> Stream.of(node.nodeIp(), node.publicIp(), node.gossipIp()))
+                        .noneMatch(addresses::contains)) {
             to.problem(Code.STALE_SEEDS
                     .note("no seed in the settings is a member (" + SeedReport.names(seeds)
                             + "); this host finds the mesh through the members that it remembers")

@@ -74,7 +74,8 @@ final class ServiceNotes {
         note(
                 "these containers have the label onlink.service, but are not in the network onlink",
                 local.outside(),
-                "give them that network: --network onlink, or 'networks: [default, onlink]' in Compose");
+                "give them that network: --network onlink, or 'networks: [default, onlink]' in Compose."
+                        + " With 'network_mode: service:NAME', put the label on that service");
     }
 
     private void onRefusedOffers() {

@@ -31,6 +31,10 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
     /** A pool with more host bits is never full: a bridge has at most 1,023 ports. */
     private static final int MAX_COUNTED_BITS = 16;
 
+    private static final String DELETE_PODS = "delete these pods; 'kubectl get pods -A -o wide' shows their addresses";
+    private static final String CREATE_AGAIN =
+            "create their network again with 'onlink network --apply', and restart them";
+
     /** Reads ports and reservations of this host. */
     public static NetworkCheck read(Network network, List<Link> links) throws KernelException {
         return network.bridge().isEmpty()
@@ -88,9 +92,14 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .findFirst());
     }
 
-    /** All problems but {@link #subnetInUse}, in a fixed order. */
-    public List<Problem> problems() {
-        return Stream.of(wrongAddresses(), fullPools(), largeMtus(), sharedBridge(), localNetworksInOverlay())
+    /** All problems but {@link #subnetInUse}, in a fixed order. With {@code pods}, the advice is for Kubernetes. */
+    public List<Problem> problems(boolean pods) {
+        return Stream.of(
+                        wrongAddresses(pods),
+                        fullPools(),
+                        largeMtus(pods),
+                        sharedBridge(pods),
+                        localNetworksInOverlay())
                 .flatMap(problems -> problems)
                 .toList();
     }
@@ -122,7 +131,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
     }
 
     /** Containers keep their addresses when this host gets another subnet, or the mesh gets another overlay. */
-    private Stream<Problem> wrongAddresses() {
+    private Stream<Problem> wrongAddresses(boolean pods) {
         List<String> wrong = new ArrayList<>();
         for (BridgePort port : ports) {
             // A container may have further addresses, and another program may use the bridge for its own network.
@@ -137,7 +146,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
         return named(wrong)
                 .map(names -> Code.WORKLOAD
                         .error("peers cannot reach workloads outside this node's subnet: " + names)
-                        .advise("create their network again with 'onlink network --apply', and restart them"));
+                        .advise(pods ? DELETE_PODS : CREATE_AGAIN));
     }
 
     private Stream<Problem> fullPools() {
@@ -165,18 +174,19 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
         }
     }
 
-    private Stream<Problem> largeMtus() {
+    private Stream<Problem> largeMtus(boolean pods) {
         List<String> large = ports.stream()
                 .filter(port -> port.mtu() > network.mtu() && !mayUseDhcp(port))
                 .map(port -> port.name() + " has " + port.mtu())
                 .toList();
         return named(large)
-                .map(
-                        names -> Code.WORKLOAD
-                                .note("the MTU for workloads is " + network.mtu() + ", but " + names
-                                        + ", so large packets depend on path MTU discovery")
-                                .advise(
-                                        "restart the pods, or update the containers' network ('onlink network --apply') and restart them"));
+                .map(names -> Code.WORKLOAD
+                        .note("the MTU for workloads is " + network.mtu() + ", but " + names
+                                + ", so large packets depend on path MTU discovery")
+                        .advise(
+                                pods
+                                        ? "delete these pods, so that they start with that MTU"
+                                        : "update their network with 'onlink network --apply', and restart them"));
     }
 
     /** Such a guest gets its MTU with its lease, but its port on this host keeps the old one. */
@@ -194,15 +204,16 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
     }
 
     /** Docker and Podman add the gateway of their network, also after this node has got another subnet. */
-    private Stream<Problem> sharedBridge() {
+    private Stream<Problem> sharedBridge(boolean pods) {
         return otherNetworksOfBridge()
                 .map(prefix -> new Problem(
                         Code.WORKLOAD,
                         !contains(network.overlay(), prefix.base()),
                         "",
                         "another program uses " + network.bridge() + " for " + prefix + ", which peers cannot reach",
-                        "if that was this node's subnet, create the network again with 'onlink network --apply' and delete the old address,"
-                                + " otherwise set another name as bridge",
+                        "if that was this node's subnet, "
+                                + (pods ? "delete its pods" : "create the network again with 'onlink network --apply'")
+                                + " and delete the old address, otherwise set another name as bridge",
                         ""));
     }
 
@@ -215,7 +226,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                         .map(prefix -> Code.WORKLOAD
                                 .note("overlay-cidr contains " + prefix + " of " + link.name()
                                         + ", so packets to it are not masqueraded and may get no reply")
-                                .advise("limit overlay-cidr to the subnets of the mesh")));
+                                .advise("give that link another network, or take that network out of overlay-cidr")));
     }
 
     /** Addresses for workloads: all but those of network and gateway, and IPv4's broadcast. Empty if there are plenty. */

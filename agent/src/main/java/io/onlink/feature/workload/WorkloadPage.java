@@ -121,7 +121,7 @@ public record WorkloadPage(
         try {
             NetworkCheck check = NetworkCheck.read(network, links);
             reader.accept(check);
-            problems.addAll(check.problems());
+            problems.addAll(check.problems(config.kubernetes()));
             problems.addAll(check.drops(
                     DropLog.read(TableNames.SOURCES), network.dns() ? DropLog.read(TableNames.DNS) : List.of()));
         } catch (KernelException e) {

@@ -8,12 +8,17 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Trigger;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.ChangeWatch;
 import io.onlink.linux.model.Change;
+import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.NftTable;
+import io.onlink.linux.rtnetlink.BridgePort;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
@@ -27,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +66,9 @@ public final class Workloads implements Subsystem {
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
     private volatile @Nullable NetworkCheck bridge;
+
+    /** These links were ports of the bridge when another program deleted it. Its successor lacks them. */
+    private final Set<String> formerPorts = new ConcurrentSkipListSet<>();
 
     /** Used only by the job's thread. */
     private long nextCheck;
@@ -99,6 +108,7 @@ public final class Workloads implements Subsystem {
         if (result != null && result.workloadMtu() > 0 && !report.repeats(lastPass)) {
             lastPass = report;
             noteNewRoutes(result);
+            noteNewBridge(result);
             news.set(true);
             // The first routes come first.
             boolean joining =
@@ -118,6 +128,43 @@ public final class Workloads implements Subsystem {
                 newRoutes.add(add.route().dst());
             }
         }
+    }
+
+    private void noteNewBridge(ReconcileResult result) {
+        NetworkCheck before = bridge;
+        if (before != null
+                && result.applied().stream()
+                        .anyMatch(change -> change instanceof Change.CreateLink link
+                                && link.name().equals(before.network().bridge()))) {
+            before.ports().forEach(port -> formerPorts.add(port.name()));
+        }
+    }
+
+    /** Returns the error for the former ports that still exist, and are not attached again. */
+    private Optional<Problem> detachedPorts() {
+        if (formerPorts.isEmpty()) {
+            return Optional.empty();
+        }
+        String name = config.bridge().orElseThrow();
+        try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
+            BridgePort.of(name).forEach(port -> formerPorts.remove(port.name()));
+            for (String port : formerPorts) {
+                if (linux.index(port).isEmpty()) {
+                    formerPorts.remove(port);
+                }
+            }
+        } catch (KernelException e) {
+            return Optional.of(Code.WORKLOAD.note(e.text()));
+        }
+        List<String> ports = formerPorts.stream().map(Problem::word).toList();
+        return Optional.of(Code.WORKLOAD
+                        .error("another program has deleted " + name + ", and the new bridge lacks its ports "
+                                + Problem.some(ports))
+                        .run(
+                                "to attach them again",
+                                "for port in " + String.join(" ", ports) + "; do ip link set $port master "
+                                        + Problem.word(name) + "; done"))
+                .filter(any -> !ports.isEmpty());
     }
 
     private void maintain() {
@@ -160,6 +207,7 @@ public final class Workloads implements Subsystem {
         if (now != null) {
             now.describe(to, problems.current());
         }
+        detachedPorts().ifPresent(to::problem);
     }
 
     @Override

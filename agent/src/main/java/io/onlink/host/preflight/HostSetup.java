@@ -441,8 +441,9 @@ public final class HostSetup {
             return Optional.empty();
         }
         Optional<Ipv4> source = sourceFor(target, dump, linux);
-        if (source.isEmpty()) {
-            return source;
+        // A DHCP client takes a link-local address while it has no lease. The lease usually returns.
+        if (source.isEmpty() || source.get().isLinkLocal()) {
+            return Optional.empty();
         }
         Ipv4 now = onCard(source.get(), dump);
         boolean moves = !now.equals(links.nodeIp()) && (!confirmed || onFormerCards.contains(now));

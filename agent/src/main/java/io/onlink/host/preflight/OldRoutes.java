@@ -98,7 +98,7 @@ public final class OldRoutes {
                 .note("Onlink has its own route for each old route through " + config.tunnel())
                 .run(
                         "remove the old routes from "
-                                + (files.isEmpty() ? "the network configuration" : Problem.some(files))
+                                + (files.isEmpty() ? "the network configuration" : ManagerFiles.toEdit(files))
                                 + " as docs/takeover.md describes, and then delete them",
                         old.stream().map(this::flush).distinct().collect(Collectors.joining("; ")));
     }

@@ -227,10 +227,14 @@ public final class LinuxKernel implements Kernel, Links {
         return exit(dst, names).map(Exit::link);
     }
 
-    /** Where a look-up has ended, and whether a rule of policy routing has chosen the table. */
-    public record Exit(String link, boolean byRule) {
+    /**
+     * Where a look-up has ended, and whether a rule of policy routing has chosen the table.
+     *
+     * @param gateway empty if the destination is on the link, or is no IPv4 address
+     */
+    public record Exit(String link, boolean byRule, Optional<Ipv4> gateway) {
         /** At a route or rule of the type unreachable, prohibit or blackhole. */
-        public static final Exit REFUSED = new Exit("", false);
+        public static final Exit REFUSED = new Exit("", false, Optional.empty());
     }
 
     /** The same with the kind of table. */
@@ -249,6 +253,15 @@ public final class LinuxKernel implements Kernel, Links {
         return exitOf(answer.values().stream().findFirst().orElse(null), names);
     }
 
+    /** The same for a packet that this host sends from its own address {@code source}. Empty without a route. */
+    public Optional<Exit> exit(Ip dst, Ip source, Map<Integer, String> names) throws KernelException {
+        RouteMessage.requestLookup(connection.request(), dst, source);
+        List<RouteMessage> found = connection
+                .ask(RouteMessage::decode, RouteMessage::isUnreachable)
+                .values();
+        return exitOf(found.isEmpty() ? null : found.get(0), names);
+    }
+
     private Optional<Exit> exitOf(@Nullable RouteMessage route, Map<Integer, String> names) throws KernelException {
         if (route == null) {
             return Optional.empty();
@@ -257,7 +270,10 @@ public final class LinuxKernel implements Kernel, Links {
             links.name(route.oif()).ifPresent(name -> names.put(route.oif(), name));
         }
         return Optional.ofNullable(names.get(route.oif()))
-                .map(link -> new Exit(link, route.type() == Uapi.RTN_UNICAST && route.table() != Uapi.RT_TABLE_MAIN));
+                .map(link -> new Exit(
+                        link,
+                        route.type() == Uapi.RTN_UNICAST && route.table() != Uapi.RT_TABLE_MAIN,
+                        Optional.ofNullable(route.gateway())));
     }
 
     /** The name of the link on which an address is connected. Empty if it is behind a router, or there is no route. */

@@ -304,6 +304,11 @@ public record RouteMessage(
                 .u32(Uapi.RTA_IIF, iif);
     }
 
+    /** The same for a packet that this host sends from one of its own addresses. */
+    static void requestLookup(MessageWriter writer, Ip dst, Ip source) {
+        startLookup(writer, dst, source.family().bits()).address(Uapi.RTA_SRC, source);
+    }
+
     private static MessageWriter startLookup(MessageWriter writer, Ip dst, int sourceLength) {
         return writer.start(Uapi.RTM_GETROUTE, 0)
                 .bytes(Uapi.af(dst.family()), dst.family().bits(), sourceLength, 0)

@@ -24,12 +24,22 @@ public final class History {
 
     private final InstantSource clock;
     private final Deque<HistoryEvent> entries = new ArrayDeque<>();
+    private volatile ProblemBook problems = new ProblemBook(this);
     private long number;
     private @Nullable ListFile<HistoryEvent> file;
 
     /** The clock is for display only. */
     public History(InstantSource clock) {
         this.clock = clock;
+    }
+
+    /** Forgets the problems of the last run in this process, so that they explain none of the next run. */
+    public void beginRun() {
+        problems = new ProblemBook(this);
+    }
+
+    ProblemBook problems() {
+        return problems;
     }
 
     /** Continues the history of earlier runs, and stores each later entry. Call it before the first entry. */

@@ -103,7 +103,7 @@ public enum Metric {
     ROUTE_DRIFT_REPAIRS(
             Type.COUNTER,
             "onlink_route_drift_repairs_total",
-            "Routes that another program had changed, and that were restored",
+            "Routes to peers that another program had changed, and that were restored",
             Label.of("kind", "missing", "changed", "extra")),
     ROUTE_CONFLICTS(
             Type.GAUGE,

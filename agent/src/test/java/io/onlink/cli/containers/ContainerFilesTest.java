@@ -148,6 +148,7 @@ class ContainerFilesTest {
         "SIGWINCH, 28, true",
         "quit, 15, false",
         "SIGRTMIN+3, 37, true",
+        "SIGRTMAX-2, 62, true",
         "3, 9, true"
     })
     void onlyTheStopSignalCountsUntilTheNextStart(String stopSignal, int sent, boolean stops) {

@@ -211,7 +211,8 @@ class DoctorTest {
                     .contains(
                             "\nnote: the policy of the firewall chain ip filter INPUT accepts IP protocol 4 (IPIP) from a peer only ")
                     .endsWith("\nnothing on this host blocks the mesh\n")
-                    .hasLineCount(3);
+                    .contains("closes ports that the settings use: 5117/udp for a fallback, 5116/udp inside the mesh;")
+                    .hasLineCount(4);
         });
     }
 

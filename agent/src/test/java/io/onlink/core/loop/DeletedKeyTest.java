@@ -112,7 +112,8 @@ class DeletedKeyTest {
         a.keys("wrong");
         run(200);
         assertRoutesTo(B, C, D);
-        assertThat(Statuses.text(a.status())).contains("keeping the routes of 3 peers", "may have the wrong key");
+        assertThat(Statuses.text(a.status()))
+                .contains("keeping the routes of 3 peers", "no peer answers under a remaining one");
 
         alive(B);
         run(10, B);
@@ -129,7 +130,7 @@ class DeletedKeyTest {
         run(22);
         assertRoutesTo();
         assertThat(a.storedPeers).last().isEqualTo(List.of());
-        assertThat(Statuses.text(a.status())).contains("may have the wrong key");
+        assertThat(Statuses.text(a.status())).contains("no peer answers under a remaining one");
     }
 
     @Test
@@ -152,7 +153,7 @@ class DeletedKeyTest {
         assertThat(kernel.toString()).contains("10.42.4.0/24");
         run(7);
         assertRoutesTo();
-        assertThat(Statuses.text(a.status())).contains("may have the wrong key");
+        assertThat(Statuses.text(a.status())).contains("no peer answers under a remaining one");
     }
 
     @Test
@@ -162,7 +163,7 @@ class DeletedKeyTest {
         a.keys("wrong");
         run(200);
         assertRoutesTo(B, C, D);
-        assertThat(Statuses.text(a.status())).contains("may have the wrong key");
+        assertThat(Statuses.text(a.status())).contains("no peer answers under a remaining one");
 
         alive(B, C);
         run(22, B, C);

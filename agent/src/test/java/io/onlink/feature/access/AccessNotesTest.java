@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.status.Problem;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -59,8 +63,7 @@ class AccessNotesTest {
 
     @Test
     void memberCannotPutAnAddressIntoTheAdvice() throws ConfigException {
-        assertThat(policy("allow=none")
-                        .ruleFor(flow("10.42.5.2 10.42.1.2 icmp"), Optional.of(new NodeName("10.9.9.9"))))
+        assertThat(policy("allow=none").ruleFor(flow("10.42.5.2 10.42.1.2 icmp"), sender("10.9.9.9")))
                 .hasToString("10.42.5.2/32:icmp@db-1");
     }
 
@@ -92,7 +95,7 @@ class AccessNotesTest {
         String name = "s".repeat(63);
         AccessPolicy policy = policy("allow=none").with(List.of(new Instance(name, List.of(Ip.parse("10.42.1.2")))));
 
-        assertThat(policy.ruleFor(flow("10.42.5.2 10.42.1.2 icmp"), Optional.of(new NodeName("web"))))
+        assertThat(policy.ruleFor(flow("10.42.5.2 10.42.1.2 icmp"), sender("web")))
                 .hasToString("web:icmp@" + name + ".onlink");
     }
 
@@ -104,5 +107,20 @@ class AccessNotesTest {
                         new Instance("ca", List.of(Ip.parse("10.42.1.3")))));
 
         assertThat(policy.forKernel()).hasToString("[ops:all@10.42.1.2/32]");
+    }
+
+    @Test
+    void adviceNamesTheGroupOfAShortLivedHost() throws ConfigException {
+        AccessPolicy policy = policy("allow=none");
+        Flow flow = flow("10.42.5.2 10.42.1.2 icmp");
+        assertThat(policy.ruleFor(flow, sender("web-7d2b3892", Feature.EPHEMERAL)))
+                .hasToString("web-*:icmp@db-1");
+        assertThat(policy.ruleFor(flow, sender("web-20270105"))).hasToString("web-20270105:icmp@db-1");
+        assertThat(policy.ruleFor(flow, sender("7d2b3892", Feature.EPHEMERAL))).hasToString("7d2b3892:icmp@db-1");
+    }
+
+    private static Senders sender(String name, Feature... features) {
+        List<Prefix> subnets = List.of(Prefix.parse("10.42.5.0/24"));
+        return Senders.of(List.of(new Peer(new NodeName(name), Ipv4.parse("192.0.2.5"), subnets, 0, Set.of(features))));
     }
 }

@@ -36,6 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PacketGuardTest {
+    private static final List<Prefix> OVERLAY = List.of(Prefix.parse("10.42.0.0/16"));
+
     private static final TunnelSettings LINKS = new TunnelSettings(
             "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", false);
 
@@ -144,8 +146,12 @@ class PacketGuardTest {
                 List.of(Claims.one("b 172.16.165.244 10.42.2.0/24"), Claims.one("c 172.16.165.245 10.42.3.0/24"))));
         Set<DroppedSource> dropped = Set.of(new DroppedSource(Ipv4.parse("172.16.165.244"), Ipv4.parse("10.42.3.7")));
 
-        assertThat(PacketGuard.drops(dropped, plan, true)).map(Problem::isNote).containsExactly(true);
-        assertThat(PacketGuard.drops(dropped, plan, false)).map(Problem::isNote).containsExactly(false);
+        assertThat(PacketGuard.drops(dropped, plan, true, OVERLAY))
+                .map(Problem::isNote)
+                .containsExactly(true);
+        assertThat(PacketGuard.drops(dropped, plan, false, OVERLAY))
+                .map(Problem::isNote)
+                .containsExactly(false);
     }
 
     @Test
@@ -164,7 +170,8 @@ class PacketGuardTest {
 
     private static Collection<Problem> drops(String outer, String inner, boolean gateway) {
         Plan plan = Hops.plan(PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24")));
-        return PacketGuard.drops(Set.of(new DroppedSource(Ipv4.parse(outer), Ipv4.parse(inner))), plan, gateway);
+        return PacketGuard.drops(
+                Set.of(new DroppedSource(Ipv4.parse(outer), Ipv4.parse(inner))), plan, gateway, OVERLAY);
     }
 
     private static GuardBackend lacking(String errno) {
@@ -183,9 +190,19 @@ class PacketGuardTest {
         Peer present = Policies.peer("b", 2, "10.42.2.0/24").withLanRoutes(List.of(Prefix.parse("10.60.0.10/32")));
         Plan plan = Hops.plan(new PeerView(List.of(present, former), List.of()));
         for (String source : List.of("10.60.0.10", "10.42.2.9")) {
-            assertThat(PacketGuard.drops(Set.of(new DroppedSource(former.nodeIp(), Ipv4.parse(source))), plan, false))
+            assertThat(PacketGuard.drops(
+                            Set.of(new DroppedSource(former.nodeIp(), Ipv4.parse(source))), plan, false, OVERLAY))
                     .extracting(Problem::isNote)
                     .containsExactly(source.equals("10.60.0.10"));
         }
+    }
+
+    @Test
+    void sourceInTheOverlayIsNoLan() {
+        assertThat(drops("172.16.165.244", "10.42.9.7"))
+                .singleElement()
+                .asString()
+                .contains("from b (172.16.165.244)")
+                .doesNotContain("masquerade");
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.firewall.BlockingRule;
 import io.onlink.feature.hostcheck.firewall.BlockingRule.Owner;
@@ -24,11 +23,10 @@ class HostCheckTest {
 
     private List<String> notForwarding = List.of();
     private Map<Ipv4, String> detours = Map.of();
-    private Map<Ipv4, Ipv4> sources = Map.of();
+    private Map<Ipv4, HostFacts.WrongSource> sources = Map.of();
     private Map<Prefix, Shadows.Shadow> shadowed = Map.of();
     private Set<Ipv4> fixed = Set.of();
     private String bridge = "";
-    private boolean legacy;
     private boolean detectsNodeIp;
     private int tracked = 94;
 
@@ -47,7 +45,6 @@ class HostCheckTest {
                 List.of(rules),
                 List.of(),
                 Set.of(Outer.IPIP, Outer.ESP),
-                legacy,
                 tracked,
                 fixed,
                 detectsNodeIp));
@@ -213,14 +210,8 @@ class HostCheckTest {
     }
 
     @Test
-    void legacyIptablesIsReported() {
-        legacy = true;
-        assertThat(problems()).extracting(Problem::code).containsExactly(Code.FIREWALL_FORWARD);
-    }
-
-    @Test
     void wrongSourceAddressIsReported() {
-        sources = Map.of(PEER, Ipv4.parse("192.0.2.7"));
+        sources = Map.of(PEER, wrongSource("dev eth0"));
         fixed = Set.of(Ipv4.parse("192.0.2.7"));
         assertThat(texts())
                 .singleElement()
@@ -232,7 +223,7 @@ class HostCheckTest {
     /** The address may come from DHCP, and the agent would not start without it. */
     @Test
     void detectedNodeIpIsNotToBeFixed() {
-        sources = Map.of(PEER, Ipv4.parse("192.0.2.7"));
+        sources = Map.of(PEER, wrongSource("dev eth0"));
         fixed = Set.of(Ipv4.parse("192.0.2.7"));
         detectsNodeIp = true;
         assertThat(texts())
@@ -253,10 +244,37 @@ class HostCheckTest {
 
     @Test
     void routeWithPriorityOverOursIsReported() {
-        shadowed = Map.of(Prefix.parse("10.42.2.0/24"), new Shadows.Shadow(false, new LinuxKernel.Exit("eth0", false)));
+        shadowed = Map.of(
+                Prefix.parse("10.42.2.0/24"),
+                new Shadows.Shadow(false, new LinuxKernel.Exit("eth0", false, Optional.empty()), false));
         assertThat(texts())
                 .containsExactly(
                         "shadowed: packets to the peer's subnet 10.42.2.0/24 leave through eth0, not through tunl0:"
                                 + " another route or rule has priority; see 'ip rule' and 'ip route get 10.42.2.0'");
+    }
+
+    private static HostFacts.WrongSource wrongSource(String way) {
+        return new HostFacts.WrongSource(Ipv4.parse("192.0.2.7"), way);
+    }
+
+    @Test
+    void oneCommandMendsAllPeersBehindAGateway() {
+        HostFacts.WrongSource wrong = wrongSource("via 172.16.165.1 dev eth0");
+        sources = Map.of(
+                PEER, wrong, Ipv4.parse("172.16.168.114"), wrong, Ipv4.parse("172.16.169.1"), wrongSource("dev eth0"));
+        assertThat(problems())
+                .map(Problem::command)
+                .containsExactly("for peer in 172.16.168.113 172.16.168.114; do"
+                        + " ip route replace $peer via 172.16.165.1 dev eth0 src 172.16.165.33; done");
+    }
+
+    @Test
+    void noCommandLeadsTheTunnelThroughAnotherCard() {
+        sources = Map.of(PEER, wrongSource(""));
+        assertThat(problems())
+                .singleElement()
+                .returns("", Problem::command)
+                .asString()
+                .contains("through eth0");
     }
 }

@@ -50,6 +50,7 @@ class ClusterTest {
     private long now;
     private boolean ready;
     private boolean stopped;
+    private boolean withdrawn;
 
     private static final class Gossip implements Membership {
         Set<Ipv4> seeds = Set.of();
@@ -118,8 +119,8 @@ class ClusterTest {
                                 "--subnet=" + subnet,
                                 "--config=/dev/null"),
                         Map.of("ONLINK_NODE_IP", nodeIp));
-        Cluster.Loop loop =
-                new Cluster.Loop(() -> ready, peer -> deleted.add(peer.name().text()), () -> stopped = true);
+        Cluster.Loop loop = new Cluster.Loop(
+                () -> ready, peer -> deleted.add(peer.name().text()), () -> stopped = true, () -> withdrawn = true);
         cluster = new Cluster(
                 config, api.client(() -> now), loop, Statuses.history(), () -> now, new SplittableRandom(1));
         cluster.use(gossip);
@@ -321,6 +322,7 @@ class ClusterTest {
                 .singleElement()
                 .asString()
                 .startsWith("the Node has the podCIDRs 10.244.9.0/24, but this agent has 10.244.1.0/24");
+        assertThat(withdrawn).isTrue();
     }
 
     @Test
@@ -457,5 +459,33 @@ class ClusterTest {
         run(60);
 
         assertThat(api.key).isEqualTo(generated);
+    }
+
+    @Test
+    void agentOfADeletedNodeTakesItsCniFileAlong() {
+        api.nodes.remove("a");
+        cluster.close();
+        assertThat(withdrawn).isTrue();
+    }
+
+    @Test
+    void cniFileOutlastsAStopAlsoWithoutTheApiServer() {
+        cluster.close();
+        api.close();
+        cluster.close();
+        assertThat(withdrawn).isFalse();
+    }
+
+    @Test
+    void nodeThatReturnsWithItsSubnetGetsTheCniFileAgain() {
+        ready = true;
+        api.nodes.remove("a");
+        run(1);
+        assertThat(withdrawn).isTrue();
+        assertThat(stopped).isFalse();
+
+        api.add("a", "192.0.2.11", "10.244.1.0/24");
+        run(60);
+        assertThat(stopped).isTrue();
     }
 }

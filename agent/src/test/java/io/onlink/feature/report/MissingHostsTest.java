@@ -64,7 +64,7 @@ class MissingHostsTest {
             b-ephemeral       | c   | \\[error this host has lost c, its only lasting peer
             b                 | c d | \\[note c, d are gone
             ''                | c   | \\[error .*network has failed, or c is down; check this host's network
-            ''                | b c | \\[error .*cut off: b, c; check this host's network.*onlink forget b c
+            ''                | b c | \\[error .*peers: b, c; check this host's network.*onlink forget b c
             d-ephemeral       | b c | \\[error .*lost all its lasting peers
             b-silent c-silent | ''  | \\[error this host hears no other agent
             b-silent          | ''  | \\[]
@@ -109,7 +109,7 @@ class MissingHostsTest {
         newer.hear(List.of(old.answer(), "", "no/name reached\nf\n"));
 
         assertThat(errors(newer))
-                .matches("\\[error this host has no route to c, [^\\]]*TCP]")
+                .matches("\\[error this host has no route to c, [^\\]]*gossip there]")
                 .containsOnlyOnce("error");
         assertThat(newer.afterPass(pass("b c d"), SECOND)).isEmpty();
         assertThat(errors(newer)).isEqualTo("[]");

@@ -141,7 +141,9 @@ class RosterTest {
                 new PassReport.News(
                         Claims.of(C), Claims.of(C), List.of(), Set.of(), OptionalLong.empty(), Map.of(), List.of())));
 
-        assertThat(Statuses.of(roster).problems()).map(Problem::fix).contains(advice);
+        assertThat(Statuses.of(roster).problems())
+                .map(Problem::fix)
+                .contains(advice + (signsHere ? "" : Problem.LOST_AUTHORITY));
         assertThat(Scrapes.lines(roster)).contains("onlink_host_gone{node=\"b\"} 1.0");
     }
 

@@ -16,7 +16,9 @@ import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Problem;
@@ -42,6 +44,7 @@ class SeedReportTest {
     private long now;
     private boolean joined;
     private boolean open;
+    private Map<String, String> environment = Map.of();
     private long overload;
 
     private final class Gossip implements Membership {
@@ -83,9 +86,25 @@ class SeedReportTest {
         public void close() {}
     }
 
+    @Test
+    void hostAtHomeNamesItsRouterFirst() throws Exception {
+        environment = Map.of("ONLINK_PUBLIC_IP", "shared", "ONLINK_WIREGUARD", "auto", "ONLINK_RELAY", "auto");
+        SeedReport report = report("172.31.7.9");
+        open = true;
+        now = 10_500_000_000L;
+        report.check();
+        assertThat(Statuses.text(report)).contains("is open").doesNotContain("router");
+
+        report.afterPass(pass(true, 1));
+        report.afterPass(pass(true, 0));
+        now *= 2;
+        report.check();
+        assertThat(Statuses.text(report)).contains("is open; if this host's router has got a new address, restart");
+    }
+
     private SeedReport report(String... seeds) throws ConfigException {
         Config config = FreshHost.reader()
-                .read(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.42.1.0/24"), Map.of());
+                .read(List.of("--config=/dev/null", "--node-name=a", "--subnet=10.42.1.0/24"), environment);
         SeedReport report = new SeedReport(
                 config,
                 Stream.of(seeds).map(Seed::parse).toList(),
@@ -151,7 +170,7 @@ class SeedReportTest {
     }
 
     @Test
-    void openPortWithoutAnswerListsThePossibleCauses() throws Exception {
+    void openPortWithoutAnswerSaysHowToFindTheCause() throws Exception {
         facts().write(FactsFile.Fact.SEED, List.of("172.31.7.9"));
         SeedReport report = report();
         report.afterPass(pass(true, 0));
@@ -159,9 +178,9 @@ class SeedReportTest {
         now = 10_500_000_000L;
         report.check();
         assertThat(Statuses.text(report))
-                .contains("172.31.7.9:5114, although its TCP port is open; that agent may be overloaded")
+                .contains("172.31.7.9:5114, although its TCP port is open; compare the keys")
                 .doesNotContain("retired");
-        assertThat(facts().get(FactsFile.Fact.ALONE)).singleElement().asString().contains("keys may differ");
+        assertThat(facts().get(FactsFile.Fact.ALONE)).singleElement().asString().contains("keys differ");
 
         joined = true;
         report.afterPass(pass(true, 1));
@@ -176,12 +195,18 @@ class SeedReportTest {
         "172.31.7.1, 172.31.7.1, 1",
         "172.31.7.2, 172.31.7.1, 0",
         "172.31.7.3, 172.31.7.1, 0",
+        "172.31.7.9, 172.31.7.1, 0",
         "seed.example, 172.31.7.3, 0",
         "a, 127.0.1.1, 0"
     })
     void seedsWithoutAMemberGetANote(String seed, String resolved, int notes) {
-        StaleSeeds stale =
-                new StaleSeeds(List.of(Seed.parse(seed)), Claims.one("a " + SELF), () -> Set.of(Ipv4.parse(resolved)));
+        KnownNode gone =
+                new KnownNode(new NodeName("c"), Ipv4.parse("172.31.7.9"), Optional.empty(), KnownNode.Granted.NO, 0);
+        StaleSeeds stale = new StaleSeeds(
+                List.of(Seed.parse(seed)),
+                Claims.one("a " + SELF),
+                () -> Set.of(Ipv4.parse(resolved)),
+                () -> List.of(gone));
         List<Advertisement> members = Claims.of("b 172.31.7.3");
         stale.afterPass(Reports.of(
                 pass(true, 1).status(),

@@ -31,15 +31,15 @@ class NetworkCheckTest {
     }
 
     private static String onlyProblem(NetworkCheck check) {
-        assertThat(check.problems()).hasSize(1);
-        Problem problem = check.problems().get(0);
+        assertThat(check.problems(false)).hasSize(1);
+        Problem problem = check.problems(false).get(0);
         return (problem.isNote() ? "note: " : "") + problem.toString();
     }
 
     @Test
     void containersAreCountedAndLocated() {
         NetworkCheck check = withContainer(NETWORK, 1446, "10.42.1.2", "fd42:1::2");
-        assertThat(check.problems()).isEmpty();
+        assertThat(check.problems(false)).isEmpty();
         assertThat(check.summary())
                 .isEqualTo(
                         "mybr0: 1 port, 1 of 253 addresses in 10.42.1.0/24, 1 address in fd42:1::/64, workload MTU 1446");
@@ -58,7 +58,7 @@ class NetworkCheckTest {
     @Test
     void runtimeWithThePreviousSubnetIsReported() {
         List<BridgePort> ports = withContainer(NETWORK, 1446, "10.42.7.2").ports();
-        assertThat(new NetworkCheck(NETWORK, link("mybr0", "10.42.7.1", 24), ports, List.of()).problems())
+        assertThat(new NetworkCheck(NETWORK, link("mybr0", "10.42.7.1", 24), ports, List.of()).problems(false))
                 .hasSize(2)
                 .allMatch(problem -> !problem.isNote() && problem.toString().contains("'onlink network --apply'"));
     }
@@ -115,7 +115,7 @@ class NetworkCheckTest {
         assertThat(onlyProblem(withContainer(NETWORK, 1446, "10.99.7.2")))
                 .startsWith("peers cannot reach")
                 .contains("10.99.7.2 at veth1");
-        assertThat(withContainer(NETWORK, 1446, "10.42.1.2", "10.99.7.2").problems())
+        assertThat(withContainer(NETWORK, 1446, "10.42.1.2", "10.99.7.2").problems(false))
                 .isEmpty();
     }
 
@@ -126,5 +126,14 @@ class NetworkCheckTest {
                 .containsExactly(
                         "onlink_pool_free{kind=\"addresses\",range=\"10.42.1.0/24\"} 252.0",
                         "onlink_pool_size{kind=\"addresses\",range=\"10.42.1.0/24\"} 253.0");
+    }
+
+    @Test
+    void adviceInAClusterIsForPods() {
+        List<BridgePort> ports = withContainer(NETWORK, 1500, "10.42.7.2").ports();
+        assertThat(new NetworkCheck(NETWORK, link("mybr0", "10.42.7.1", 24), ports, List.of()).problems(true))
+                .hasSize(3)
+                .allMatch(problem ->
+                        problem.advice().contains("pods") && !problem.advice().contains("onlink network"));
     }
 }

@@ -48,6 +48,8 @@ public record BlockingRule(
         FROM_PEER,
         /** Outer packets to a peer. */
         TO_PEER,
+        /** Packets for another port that the settings open, such as that of the metrics. */
+        TO_PORT,
         /** DNS or DHCP for this host, from a peer or a workload. */
         TO_RESOLVER,
         /** Packets that leave the tunnel and are forwarded to the node's subnet. */
@@ -66,7 +68,8 @@ public record BlockingRule(
             return switch (hook) {
                 case NftUapi.NF_INET_PRE_ROUTING ->
                     this == FROM_PEER || this == GOSSIP_IN || this == TO_SUBNET || this == FROM_SUBNET;
-                case NftUapi.NF_INET_LOCAL_IN -> this == TO_RESOLVER || this == FROM_PEER || this == GOSSIP_IN;
+                case NftUapi.NF_INET_LOCAL_IN ->
+                    this == TO_PORT || this == TO_RESOLVER || this == FROM_PEER || this == GOSSIP_IN;
                 case NftUapi.NF_INET_FORWARD -> this == TO_SUBNET || this == FROM_SUBNET;
                 case NftUapi.NF_INET_LOCAL_OUT -> this == TO_PEER || this == GOSSIP_OUT;
                 case NftUapi.NF_INET_POST_ROUTING -> this == SUBNET_SOURCE;

@@ -150,7 +150,6 @@ public final class Firewall {
 
     /** The rules that drop the mesh's packets. */
     public List<BlockingRule> blocking(MeshTraffic traffic) throws KernelException {
-        Set<BlockingRule> blocking = new LinkedHashSet<>();
         // The table of the setting masquerade keeps the sources of the mesh's packets, whatever later rules say.
         boolean keepsSources = rules.baseChains().stream()
                 .anyMatch(base -> base.name().table().name().equals(TableNames.NAT));
@@ -158,6 +157,17 @@ public final class Firewall {
                 .filter(packet -> !keepsSources || packet.way() != BlockingRule.Way.SUBNET_SOURCE)
                 .distinct()
                 .toList();
+        return dropping(packets);
+    }
+
+    /** The rules that close these ports. */
+    public List<BlockingRule> closing(MeshTraffic traffic, List<MeshTraffic.Port> ports) throws KernelException {
+        return dropping(
+                ports.stream().flatMap(port -> traffic.packet(port).stream()).toList());
+    }
+
+    private List<BlockingRule> dropping(List<MeshPacket> packets) throws KernelException {
+        Set<BlockingRule> blocking = new LinkedHashSet<>();
         try {
             for (BaseChain base : rules.baseChains()) {
                 for (MeshPacket packet : packets) {
@@ -203,7 +213,11 @@ public final class Firewall {
                 rule.handle,
                 packet.way(),
                 packet.peerLink().name(),
-                new Outer(packet.port() == 0 ? packet.protocol() : MeshPacket.UDP, packet.port()),
+                new Outer(
+                        packet.port() == 0 || packet.way() == BlockingRule.Way.TO_PORT
+                                ? packet.protocol()
+                                : MeshPacket.UDP,
+                        packet.port()),
                 destination,
                 passesReplies);
     }

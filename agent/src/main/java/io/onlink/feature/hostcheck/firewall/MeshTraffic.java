@@ -54,6 +54,9 @@ public record MeshTraffic(
      */
     public record Remote(Prefix node, Prefix subnet, Device link, List<Outer> outers, List<Outer> heard) {}
 
+    /** A port of this host. With {@code inside}, its packets arrive through the tunnel. */
+    public record Port(int number, boolean tcp, boolean inside) {}
+
     public MeshTraffic {
         subnets = List.copyOf(subnets);
         peers = List.copyOf(peers);
@@ -91,6 +94,20 @@ public record MeshTraffic(
         resolver.ifPresent(address ->
                 Family.IPV4.among(subnets).stream().limit(1).forEach(local -> addQueries(address, local, packets)));
         return packets;
+    }
+
+    /** Returns the packet that the first peer sends to this port. */
+    Optional<MeshPacket> packet(Port port) {
+        int protocol = port.tcp ? MeshPacket.TCP : MeshPacket.UDP;
+        Remote peer = peers.get(0);
+        if (!port.inside) {
+            return Optional.of(in(Way.TO_PORT, protocol, port.number, peer.node, Prefix.of(nodeIp, 32), false));
+        }
+        return Family.IPV4.among(subnets).stream()
+                .filter(any -> !peer.link.name().isEmpty())
+                .findFirst()
+                .map(local -> new MeshPacket(
+                        Way.TO_PORT, protocol, port.number, peer.link, Device.NONE, peer.subnet, local, false, false));
     }
 
     private void addQueries(Ipv4 address, Prefix local, List<MeshPacket> packets) {

@@ -1,0 +1,79 @@
+package io.onlink.core.status;
+
+import static io.onlink.core.status.Code.*;
+
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * This class says which error explains which other problems. Status, doctor and the log then show only the cause. The
+ * order is that of a packet's needs: this host's link and address, its claim, seeds and peers, and the paths to them.
+ * A cause with a subject explains only problems with the same subject.
+ */
+final class Causes {
+    /** These are the ways in which this host can miss other agents. */
+    private static final Set<Code> PEERS = EnumSet.of(
+            WRONG_KEY, PUBLIC_IP, NO_SEED, NO_SUBNET, ISOLATED, STARTING, PEER_SILENT, HOSTS_GONE, STALE_SEEDS);
+
+    /** These are the ways in which packets to a peer can fail. */
+    private static final Set<Code> PATHS =
+            EnumSet.of(RELAYED, GUARD_DROPS, INDIRECT_ONLY, NO_KEYS, NO_TUNNEL, NOT_IN_EFFECT, LOSSY);
+
+    private static final Map<Code, Set<Code>> OF = new EnumMap<>(Code.class);
+
+    static {
+        // This host's link and address.
+        explains(NODE_IP, PEERS, SOURCE, RP_FILTER, OWN_CLAIM, NOT_ENCRYPTED);
+        explains(NODE_IP, PATHS);
+        explains(KERNEL, GUARD, NO_PROBES);
+        explains(FIREWALL_GOSSIP, PUBLIC_IP, NO_SEED, ISOLATED, PEER_SILENT, INDIRECT_ONLY, NO_KEYS);
+        explains(FIREWALL_INPUT, NOT_ENCRYPTED, NO_KEYS, NO_TUNNEL, NOT_IN_EFFECT);
+        explains(RP_FILTER, NO_SEED, INDIRECT_ONLY, NO_TUNNEL);
+        explains(SOURCE, GUARD_DROPS, NO_TUNNEL);
+        explains(SHADOWED, SHADOWED_NODE_IP, NO_TUNNEL);
+        explains(NEIGHBOURS, INDIRECT_ONLY, NO_TUNNEL, LOSSY);
+        explains(CONNTRACK, LOSSY);
+        explains(ENCRYPT, NOT_ENCRYPTED, NO_KEYS);
+
+        // Its claim, or that of the peer.
+        explains(ADDRESS_IN_USE, PEERS, OWN_CLAIM, CLAIM, NOT_ENCRYPTED);
+        explains(ADDRESS_IN_USE, PATHS);
+        explains(NAME_IN_USE, PATHS, OWN_CLAIM);
+        explains(OWN_CLAIM, PATHS, WORKLOAD);
+
+        // Seeds and peers.
+        explains(WRONG_KEY, ISOLATED);
+        explains(PUBLIC_IP, NO_SEED, ISOLATED, PEER_SILENT);
+        explains(NO_SEED, NO_SUBNET, ISOLATED, PEER_SILENT);
+        explains(NO_SUBNET, STARTING);
+        explains(CHOOSING, STARTING);
+        explains(ISOLATED, PEER_SILENT);
+        explains(TOO_OLD_FOR_NAT, INDIRECT_ONLY);
+
+        // Paths.
+        explains(INDIRECT_ONLY, NOT_ENCRYPTED);
+        explains(NOT_ENCRYPTED, NO_KEYS, NO_TUNNEL);
+        explains(GUARD_DROPS, NO_TUNNEL);
+    }
+
+    private Causes() {}
+
+    /** Returns the codes whose errors explain a problem with this code. */
+    static Set<Code> of(Code consequence) {
+        return Collections.unmodifiableSet(OF.getOrDefault(consequence, Set.of()));
+    }
+
+    private static void explains(Code cause, Set<Code> group, Code... others) {
+        explains(cause, group.toArray(Code[]::new));
+        explains(cause, others);
+    }
+
+    private static void explains(Code cause, Code... consequences) {
+        for (Code consequence : consequences) {
+            OF.computeIfAbsent(consequence, any -> EnumSet.noneOf(Code.class)).add(cause);
+        }
+    }
+}
