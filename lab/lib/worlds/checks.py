@@ -13,7 +13,7 @@ from . import knocks, saved
 from .events import VERDICT_SECONDS, Event
 from .host import Host
 from .mesh import Mesh
-from .network import FIRST_FRAGMENTS, UNENCRYPTED, Packet, Tap
+from .network import FIRST_FRAGMENTS, KEEP, UNENCRYPTED, Packet, Tap
 from .rules import INTRUDER_PORT, RULED_PORTS
 from .strangers import datagram
 from .system import read, within
@@ -149,6 +149,20 @@ def status(mesh: Mesh, step: Step) -> Iterator[str]:
             yield from (f"{host.name}: {one}" for one in problems if not (mesh.world.loss and "probes are lost" in one))
 
 
+@check(SETTLE_SECONDS)
+def card(mesh: Mesh, step: Step) -> Iterator[str]:
+    """after the printed fixes, no packet of a tunnel takes a public card, and a container reaches its host's node IP"""
+    hosts = [host for host in mesh.judged() if host.node.public_card]
+    if hosts:
+        with closing(Tap(mesh.network.router, [KEEP], "pub")) as tap:
+            began = time.monotonic()
+            within(5, lambda: not mesh.traffic.silent(began), 0.2)
+            yield from (f"{packet} has taken a public card" for packet in tap.take())
+    for host in hosts:
+        if host.box and host.box.attempt("ping", "-c1", "-W2", mesh.network.address(host.name)).returncode:
+            yield f"the container of {host.name} does not reach its host"
+
+
 @check(30)
 def forgotten(mesh: Mesh, step: Step) -> Iterator[str]:
     """no host misses one that was short-lived, has left or was forgotten"""
@@ -212,6 +226,8 @@ def firewall(mesh: Mesh, step: Step) -> Iterator[str]:
     for number, host in enumerate(hosts):
         # nft needs seconds for a host, so those that the event does not name take turns.
         due = host.name == step.event.a or number == mesh.step % len(hosts)
+        # nft itself changes the words of a REJECT that iptables has written.
+        due = due and not host.node.stock
         if due and (fault := saved.fault(host.net, mesh.scratch, mesh.world.firewall == "iptables")):
             yield f"on {host.name}, {fault}"
 

@@ -9,11 +9,12 @@ from contextlib import contextmanager
 from itertools import product
 from string import ascii_lowercase
 
-from . import firewalls
+from . import firewalls, servers
+from .host import Host
 from .mesh import Mesh
-from .model import Model
+from .model import Model, Node
 from .network import Packet
-from .system import Stop, read, within
+from .system import Namespace, Stop, read, within
 from .traffic import MARK, Flow
 from .world import FILTER_FORM, FILTERS
 
@@ -275,7 +276,8 @@ class Readdress(Event):
         # docs/nat.md: homes cannot follow their only public host.
         homes = [name for name in model.live() if model.at_home(name) and not model.at_home(self.a)]
         needed = any(set(model.inviters(name)) <= {self.a} for name in homes)
-        return not (model.world.grants or model.nodes[self.a].legacy or model.in_lan(self.a) or needed)
+        node = model.nodes[self.a]
+        return not (model.world.grants or node.legacy or node.public_card or model.in_lan(self.a) or needed)
 
     def change(self, model: Model) -> None:
         model.nodes[self.a].address_changes += 1
@@ -445,7 +447,96 @@ class Block(Event):
         mesh.network.update()
 
 
+class Lease(Event):
+    """its DHCP lease ends, and it has a link-local address for 20 s; its status has that one error"""
+
+    def needs(self, model: Model) -> object:
+        return not model.nodes[self.a].release
+
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+        host.net.ip(
+            "addr flush dev eth0 scope global",
+            "addr add 169.254.140.7/16 dev eth0",
+            "route replace default dev eth0 src 169.254.140.7",
+        )
+        time.sleep(20)
+        found = servers.errors(host)
+        if [one["code"] for one in found] != ["node-ip"] or "DHCP" not in found[0]["advice"]:
+            mesh.fault("status", f"{self.a} without a lease says: {[one['text'] for one in found]}")
+        host.net.ip("addr flush dev eth0 scope global", *mesh.network.uplink(self.a))
+
+
+class Twin(Event):
+    """a short-lived host boots with its address, until a third host says so; then the twin is switched off"""
+
+    weight = 0.7
+
+    def needs(self, model: Model) -> object:
+        node, world = model.nodes[self.a], model.world
+        plain = not (world.grants or model.rotations or model.mixed() or model.cuts or model.in_lan(self.a))
+        return plain and node.site not in world.nat + world.homes and model.inviters(self.a)
+
+    def run(self, mesh: Mesh) -> None:
+        host, network = mesh.hosts[self.a], mesh.network
+        observer = mesh.hosts[mesh.model.inviters(self.a)[0]]
+        address, size = network.address(self.a), f"mtu {mesh.world.site_mtu(host.node.site)}"
+        twin = Host(Node("z", host.node.site, ephemeral=True), network, mesh.work, mesh.out)
+        shutil.rmtree(twin.disk, ignore_errors=True)
+        twin.disk.mkdir()
+        for name in "key", "onlink.yaml":
+            shutil.copy(host.disk / name, twin.disk)
+        twin.configure(twin.own_settings() | {"seed": network.public(observer.name) or network.address(observer.name)})
+        twin.configure({"subnet": twin.own_settings()["subnet"] or "auto"})
+        twin.net = Namespace()
+        network.router.ip(
+            f"link add twin up {size} master site{host.node.site} type veth peer name eth0 {size} netns {twin.net.path}"
+        )
+        twin.net.ip("link set lo up", *network.uplink(self.a))
+        twin.start()
+
+        def first_error() -> str:
+            return "".join(one["text"] for one in servers.errors(observer)[:1])
+
+        if not within(180, lambda: f"the same address {address}" in first_error(), 1):
+            mesh.fault("status", f"{observer.name} does not name the address of the twins, but says: {first_error()}")
+        network.router.ip("link del twin")
+        twin.stop(signal.SIGKILL)
+        for machine in network.router, *(one.net for one in mesh.live()):
+            machine.ip(f"neigh flush to {address}")
+        # docs/internals/failures.md: the error ends 50 s after gossip has given up on the twin.
+        expect(mesh, "the error ends", lambda: "the same address" not in first_error(), 75)
+
+
 # ---- Other programs on a host
+
+
+class PublicCard(Event):
+    """it gets what the dimension `public` says; the printed fixes are run"""
+
+    weight = 0.5
+
+    def needs(self, model: Model) -> object:
+        node = model.nodes[self.a]
+        return self.a in model.world.hosts() and model.world.allows_public_card(self.a) and not node.public_card
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].public_card = True
+
+
+class Stock(Event):
+    """it gets what the dimension `stock` says, until its status says so; then the commands of doctor are run"""
+
+    def needs(self, model: Model) -> object:
+        return model.world.allows_stock(self.a) and not model.nodes[self.a].stock
+
+    def change(self, model: Model) -> None:
+        model.nodes[self.a].stock = True
+
+    def run(self, mesh: Mesh) -> None:
+        servers.load_stock_rules(mesh.hosts[self.a])
+        expect_alarm(mesh, self.a, "its firewall rejects them")
+        servers.follow_doctor(mesh, mesh.hosts[self.a])
 
 
 class Vpn(Event):

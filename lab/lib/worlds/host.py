@@ -252,6 +252,11 @@ class Host:
         """Runs `onlink cleanup`, and returns what differs from the state at the boot."""
         self.net.ip("link del box")
         self.box = None
+        # The operator takes back the set-ups of servers.py, and the fixes for them.
+        if self.node.public_card:
+            self.net.ip("rule del pref 100", "rule del to 10.50.0.0/16", "route flush table 101", "link del pub")
+        if self.node.stock:
+            self.net.nft("delete table ip filter")
         self.onlink("cleanup")
         now = self.inventory()
         changes = [f"left {line}" for line in now - self.at_boot] + [f"took {line}" for line in self.at_boot - now]

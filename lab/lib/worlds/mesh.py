@@ -38,6 +38,7 @@ class Mesh:
         self.router_tap = Tap(self.network.router, FOR_THE_MESH, "site")
         self.booted_in = 0  # the last step in which a host has booted or joined
         self.scratch = Namespace()
+        self.fixes: set[tuple[int, str, str]] = set()  # step, host and command
         self.invitations: dict[tuple[object, ...], str] = {}
 
     def fault(self, kind: str, text: str) -> None:

@@ -19,6 +19,8 @@ class Node:
     scrapped: bool = False  # never returns
     stopped: bool = False  # its agent
     deaf: bool = False  # its gossip port is closed
+    public_card: bool = False  # See servers.py.
+    stock: bool = False  # See servers.py.
     heir_of: int = 0  # the number of the dead host whose subnet it has
     follows_public_ip: bool = True
     address_changes: int = 0
@@ -45,6 +47,7 @@ class Model:
         for name, site in world.hosts().items():
             release = world.release if name in world.old else ""
             self.nodes[name] = Node(name, site, release, follows_public_ip=name != "a" and not release)
+            self.nodes[name].public_card, self.nodes[name].stock = name in world.public, name in world.stock
         self.cuts = {way for pair in world.cuts.split(",") if pair for way in (pair, pair[::-1])}
         self.filter = world.net
         self.rotations = 0

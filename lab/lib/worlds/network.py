@@ -215,6 +215,7 @@ class Network:
     def forward_rules(self) -> Iterator[str]:
         for way in sorted(self.model.cuts):
             yield f"ip saddr {self.address(way[0])} ip daddr {self.address(way[1])} {self.world.cutby}"
+        yield 'iifname "pub-*" drop'
         for home in self.world.homes:
             yield f"iifname site{home} ip protocol != {{ 1, 6, 17 }} drop"
         kind, _, site = self.model.filter.partition("@")

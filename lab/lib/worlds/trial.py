@@ -7,7 +7,7 @@ import time
 from itertools import takewhile
 from pathlib import Path
 
-from . import checks
+from . import checks, servers
 from .checks import CHECKS, Check, Step
 from .choice import Plan
 from .claims import Claim
@@ -35,6 +35,7 @@ class Trial:
         if check.find is checks.traffic:
             deadline = max(deadline, self.mesh.rotated_at + DISTRUST_SECONDS + check.patience)
         while True:
+            servers.run_fixes(self.mesh)
             found = {(check.name, text) for text in check.find(self.mesh, step)}
             news = sorted(text for _, text in found - self.reported)
             if not news or time.monotonic() >= deadline:
@@ -83,6 +84,7 @@ class Trial:
         for host in mesh.live():
             if not host.node.stopped:
                 host.attach()
+        servers.set_up(mesh)
         traffic.follow(mesh.flows())
         step.acted = time.monotonic()
         time.sleep(event.observation())

@@ -58,6 +58,10 @@ class World:
         "wireguard=always wireguard=always udp=always links=per-peer links=per-peer,mode=gre",
         form="[a-z-]+=[^,]+(,[a-z-]+=[^,]+)*",
     )
+    public: str = dimension(
+        "hosts with the default route on a public card, and a table for the node IP", 0.15, "a b c", form="[a-f]+"
+    )
+    stock: str = dimension("hosts whose firewall rejects all but replies", 0.5, "a b c", form="[a-f]+")
     rules: str = dimension("enforced access rules; the seed of their list", 0.4, "1 2 3 4 5 6 7 8 9", form=r"\d+")
 
     def hosts(self) -> dict[str, str]:
@@ -69,6 +73,14 @@ class World:
 
     def site_mtu(self, site: str) -> int:
         return int(dict(enumerate(self.mtu.split(","), 1)).get(int(site)) or 1500)
+
+    def allows_public_card(self, name: str) -> bool:
+        old = self.release and name in self.old
+        return not (old or self.direct or name in self.private + self.lan or self.hosts().get(name, "0") in self.homes)
+
+    def allows_stock(self, name: str) -> bool:
+        """The tester's model of the access rules knows no such firewall."""
+        return not (self.firewall or self.direct or self.rules or (self.release and name in self.old))
 
     def words(self) -> list[str]:
         return [
@@ -83,10 +95,12 @@ class World:
             if not known and not (value and re.fullmatch(one.metadata["form"], value)):
                 return f"{one.name} cannot be '{value}'"
         sites = self.hosts()
-        if set(self.old + self.private + self.lan + self.cuts) - {",", *sites}:
+        if set(self.old + self.private + self.lan + self.cuts + self.public + self.stock) - {",", *sites}:
             return "a dimension names a host that `sites` lacks"
         mtus = set(map(self.site_mtu, sites.values()))
         rules = {
+            "a public card needs a plain host": not all(map(self.allows_public_card, self.public)),
+            "a stock firewall must be the only one": not all(map(self.allows_stock, self.stock)),
             "old needs release": self.old != "b" and not self.release,
             "a private host needs nat": any(sites[name] not in self.nat for name in self.private),
             "a home needs a network of its own, without the first host": set(self.homes) - set(self.sites)
