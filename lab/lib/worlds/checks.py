@@ -275,7 +275,11 @@ def plain(mesh: Mesh, step: Step) -> Iterator[str]:
 def leak(mesh: Mesh, step: Step) -> Iterator[str]:
     """no packet for the overlay, the LAN or a placeholder follows a default route, and no stranger gets payload"""
     old = [subnet for host in mesh.hosts.values() if host.node.release for subnet in host.subnets]
+    # Until its fix, the operator's own rule leads the packets from a node IP to the router.
+    ruled = {mesh.network.address(name) for at, name, fix in mesh.fixes if at == mesh.step and "ip rule" in fix}
     for packet in judged_packets(mesh, mesh.router_tap.take(), to_lan=True):
+        if packet.ends[0] in ruled:
+            continue
         # A new host does not know a LAN before it has heard a gateway.
         unknown = packet.ends[1] == mesh.network.lan_machine and mesh.booted_in == mesh.step
         if not unknown and not any(ip_address(packet.ends[0]) in subnet for subnet in old):
