@@ -148,7 +148,7 @@ public final class Workloads implements Subsystem {
         String name = config.bridge().orElseThrow();
         try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
             BridgePort.of(name).forEach(port -> formerPorts.remove(port.name()));
-            for (String port : formerPorts) {
+            for (String port : List.copyOf(formerPorts)) {
                 if (linux.index(port).isEmpty()) {
                     formerPorts.remove(port);
                 }
