@@ -89,7 +89,10 @@ public final class Doctor {
                         .toList()));
                 return healthy ? 0 : 1;
             }
-            fixed.forEach(one -> out.println("fixed: " + (opened && isFirewall(one) ? one.text() : one)));
+            for (Problem one : fixed) {
+                boolean byOpening = opened && (isFirewall(one) || one.code() == Code.FIREWALL_PORT);
+                out.println("fixed: " + (byOpening ? one.text() : one));
+            }
             left.forEach(one -> out.println(check(one) + ": " + one));
             if (healthy
                     && left.stream()
