@@ -77,11 +77,14 @@ groups:
             increase(onlink_convergence_duration_seconds_bucket{kind="join", le=~"5([.]0)?"}[30m])
             or increase(onlink_convergence_duration_seconds_bucket{kind="leave", le=~"10([.]0)?"}[30m]))
       # The faults of each pair of hosts, by their kind. The mean loss stays high after an outage, but not the loss.
+      # A narrow path is a fault only if the agent reports an error, because its routes have the right MTU otherwise.
       - record: instance:onlink_pair_faults
         expr: |-
           group by (job, instance, peer, kind) (
             label_replace(
-              label_replace(onlink_peer_verdict{verdict=~"protocol_4_dropped|indirect_only|no_keys|one_way|guard_drops|black_hole"},
+              label_replace(
+                onlink_peer_verdict{verdict=~"protocol_4_dropped|indirect_only|no_keys|one_way|guard_drops"}
+                or onlink_peer_verdict{verdict="black_hole"} and on (job, instance) onlink_problems{code="black_hole"},
                 "kind", "$1", "verdict", "(.*)"),
               "kind", "blocked", "verdict", "protocol_4_dropped|indirect_only|no_keys") == 1
             or label_replace(onlink_peer_relay == 1, "kind", "relayed", "", "")
@@ -94,7 +97,9 @@ groups:
         expr: |-
           sum by (job, instance, kind) (
             label_replace(
-              label_replace(onlink_paths{verdict=~"protocol_4_dropped|indirect_only|no_keys|one_way|guard_drops|black_hole"},
+              label_replace(
+                onlink_paths{verdict=~"protocol_4_dropped|indirect_only|no_keys|one_way|guard_drops"}
+                or onlink_paths{verdict="black_hole"} and on (job, instance) onlink_problems{code="black_hole"},
                 "kind", "$1", "verdict", "(.*)"),
               "kind", "blocked", "verdict", "protocol_4_dropped|indirect_only|no_keys")
             or label_replace(onlink_relayed_peers, "kind", "relayed", "", "")
@@ -128,9 +133,43 @@ groups:
           unless on (job, peer) instance:onlink_paths_broken
           unless on (job, peer) label_replace(
             instance:onlink_name and on (job, instance) instance:onlink_down, "peer", "$1", "node", "(.*)")
+      # Shared settings in which a host differs from the median of its mesh. That is the majority's value, if one has it.
+      - record: instance:onlink_setting_differs
+        expr: |-
+          group by (job, instance, setting) (
+            onlink_shared_setting_hash != on (job, setting) group_left () max by (job, setting) (
+              onlink_shared_setting_hash
+              <= on (job, setting) group_left () quantile by (job, setting) (0.5, onlink_shared_setting_hash))
+            unless on (job, instance) instance:onlink_stranger)
+      # The present time, for each service that has an instance, with one of its hosts.
+      - record: job:onlink_service_served:timestamp
+        expr: |-
+          time() * group by (job, name, node) (topk by (job, name) (
+            1, (onlink_service_instances > 0) * on (job, instance) group_left (node) instance:onlink_name))
+      # Services without an instance, with the host of the last one. The agents report the losses that they have seen.
+      # They take a shutdown for a drain, so the history adds the services whose last host answers and has no drain.
+      # Agents before 0.8.0 do not export their drains. If the last host has left, a drain on any host counts.
+      - record: job:onlink_services_down
+        expr: |-
+          (
+            group by (job, name, node) (
+              onlink_service_lost unless on (job, instance) (instance:onlink_alone or instance:onlink_stranger))
+            unless (
+              group by (job, name, node) (onlink_service_lost and on (job, name) onlink_service_drained)
+              unless on (job, node) instance:onlink_name)
+            or on (job, name) (
+              group by (job, name, node) (
+                topk by (job, name) (1, max_over_time(job:onlink_service_served:timestamp[2d])))
+              and on (job, node) (
+                instance:onlink_name and on (job, instance) onlink_build_info{version!~"0[.][0-7][.].*"}
+                unless on (job, instance) instance:onlink_stranger))
+          )
+          unless on (job, name) onlink_service_instances > 0
+          unless on (job, name, node) onlink_service_drained * on (job, instance) group_left (node) instance:onlink_name
+          unless on (job, node) (instance:onlink_name and on (job, instance) onlink_service_drained{name="*"})
       # For the dashboards: the bad paths of each host, and the share of its paths that work, or -1 while it is down.
       - record: instance:onlink_paths_bad
-        expr: sum by (job, instance) (onlink_paths{verdict!~"ok|not_probed"})
+        expr: sum by (job, instance) (onlink_paths{verdict!~"ok|black_hole|not_probed"})
       - record: instance:onlink_paths_working:ratio
         expr: |-
           -instance:onlink_down
@@ -142,6 +181,38 @@ groups:
         expr: max by (job, event) (clamp_min(onlink_member_events_total - onlink_member_events_total offset 1m, 0))
       - record: job:onlink_convergence_duration_seconds_bucket:rate2m
         expr: sum by (job, le) (rate(onlink_convergence_duration_seconds_bucket[2m]))
+      # For the dashboards: the start of each agent, with its version. It stays while the agent does not answer.
+      - record: instance:onlink_start:timestamp
+        expr: |-
+          max by (job, instance, version) (
+            onlink_build_info * on (job, instance) group_left () process_start_time_seconds)
+          or on (job, instance) (instance:onlink_start:timestamp and on (job, instance) up)
+      # For the dashboards: the hosts that a survivor misses.
+      - record: job:onlink_hosts_missed
+        expr: group by (job, node) (onlink_host_gone unless on (job, instance) instance:onlink_alone)
+      # For the marks in the graphs: the time of each new event. The offset of 1 s selects the previous evaluation.
+      # A death between two scrapes and that of a short-lived host are only counted, so their marks name no host.
+      - record: instance:onlink_event:timestamp
+        expr: |-
+          (
+            label_replace(
+              instance:onlink_start:timestamp unless on (job, instance) instance:onlink_start:timestamp offset 1s,
+              "event", "join", "", "")
+            or label_replace(
+              instance:onlink_start:timestamp != instance:onlink_start:timestamp offset 1s, "event", "restart", "", "")
+            or on (job, instance) label_replace(
+              instance:onlink_start:timestamp unless instance:onlink_start:timestamp offset 1s,
+              "event", "upgrade", "", "")
+          ) > time() - 300
+          or label_replace(
+            label_replace(
+              time() * (job:onlink_hosts_missed unless job:onlink_hosts_missed offset 1s),
+              "instance", "$1", "node", "(.*)")
+            or on (job) label_replace(
+              (time() - 60) * group by (job) (job:onlink_member_events:increase1m{event="fail"} offset 1m > 0)
+              unless on (job) present_over_time(instance:onlink_event:timestamp{event="death"}[3m]),
+              "instance", "A host", "", ""),
+            "event", "death", "", "")
       # For the dashboards: the busiest and the slowest hosts.
       - record: instance:onlink_transmit_bytes:rate5m
         expr: |-
@@ -155,17 +226,77 @@ groups:
           max by (job, instance, state) (
             label_replace(instance:onlink_down * 7, "state", "down", "", "")
             or on (job, instance) label_replace(instance:onlink_without_subnet * 6, "state", "no subnet", "", "")
-            or on (job, instance) label_replace(instance:onlink_alone * 5, "state", "cut off", "", "")
+            or on (job, instance) label_replace(
+              instance:onlink_alone * 5 or (onlink_members_guarded > 0) * 0 + 5, "state", "cut off", "", "")
             or on (job, instance) label_replace(
               topk by (job, instance) (1, onlink_problems{
                 code!~"no_tunnel|indirect_only|no_keys|not_encrypted|lossy|black_hole|peer_silent|no_subnet|claim",
                 code!="address_in_use"}) * 0 + 4,
               "state", "error: $1", "code", "(.*)")
+            or on (job, instance) label_replace(
+              instance:onlink_name * 3.5 and on (job, node) job:onlink_services_down, "state", "service down", "", "")
             or on (job, instance) label_replace(instance:onlink_paths_broken * 0 + 3, "state", "paths broken", "", "")
+            or on (job, instance) label_replace(
+              (instance:onlink_routes_missing > 0) * 0 + 2.5, "state", "routes missing", "", "")
             or on (job, instance) label_replace(2 - 1 / (instance:onlink_paths_bad > 0), "state", "some paths bad", "", "")
             or on (job, instance) label_replace(
               topk by (job, instance) (1, onlink_problems) * 0 + 2, "state", "error: $1", "code", "(.*)")
+            or on (job, instance) label_replace((onlink_probe_up == 0) + 0.75, "state", "not probing", "", "")
+            or on (job, instance) label_replace(
+              instance:onlink_setting_differs * 0.5, "state", "settings differ", "", "")
             or on (job, instance) label_replace(up{job=~"onlink.*"} * 0, "state", "ok", "", ""))
+      # For the matrix: the six worst hosts, with their name as the labels node and peer. Among equal hosts, those that
+      # the worst one names come first, because a host in a large mesh names only ten. The start time breaks the ties.
+      - record: instance:onlink_worst
+        expr: |-
+          topk by (job) (6, label_replace(
+            instance:onlink_name
+            * on (job, instance) group_left () max by (job, instance) (round(100 * instance:onlink_state))
+            + on (job, node) group_left () (
+              0.5 * group by (job, node) (
+                label_replace(onlink_peer_verdict{verdict!~"ok|black_hole|not_probed"}, "node", "$1", "peer", "(.*)"))
+              or 0 * group by (job, node) (instance:onlink_name))
+            + on (job, instance) group_left () (
+              instance:onlink_start:timestamp % 1000 / 2000 or on (job, instance) 0 * instance:onlink_name),
+            "peer", "$1", "node", "(.*)"))
+      # For the matrix: all pairs of these hosts. PromQL has no cross product, so each line adds one column.
+      - record: instance:onlink_worst_pairs
+        expr: |-
+          1000 * floor(instance:onlink_worst)
+            + on (job) group_left (peer) floor(bottomk by (job) (1, topk by (job) (1, instance:onlink_worst)))
+          or 1000 * floor(instance:onlink_worst)
+            + on (job) group_left (peer) floor(bottomk by (job) (1, topk by (job) (2, instance:onlink_worst)))
+          or 1000 * floor(instance:onlink_worst)
+            + on (job) group_left (peer) floor(bottomk by (job) (1, topk by (job) (3, instance:onlink_worst)))
+          or 1000 * floor(instance:onlink_worst)
+            + on (job) group_left (peer) floor(bottomk by (job) (1, topk by (job) (4, instance:onlink_worst)))
+          or 1000 * floor(instance:onlink_worst)
+            + on (job) group_left (peer) floor(bottomk by (job) (1, topk by (job) (5, instance:onlink_worst)))
+          or 1000 * floor(instance:onlink_worst)
+            + on (job) group_left (peer) floor(bottomk by (job) (1, topk by (job) (6, instance:onlink_worst)))
+      # For the matrix: the state of each of these paths as the label verdict. A worse pair has a higher value.
+      # A host in a large mesh has series only for its faults. Its other paths have none, if it has named all faults.
+      - record: instance:onlink_worst_paths
+        expr: |-
+          label_replace(instance:onlink_worst_pairs and instance:onlink_worst, "verdict", "self", "", "")
+          or on (job, instance, peer) label_replace(
+            instance:onlink_worst_pairs and on (job, instance) instance:onlink_down
+            or instance:onlink_worst_pairs and on (job, peer) (
+              instance:onlink_worst and on (job, instance) instance:onlink_down),
+            "verdict", "down", "", "")
+          or on (job, instance, peer) (
+            instance:onlink_worst_pairs * on (job, instance, peer) group_left (verdict) onlink_peer_verdict)
+          or on (job, instance, peer) label_replace(
+            instance:onlink_worst_pairs and on (job, instance) onlink_peer_series_limited == 0
+            unless on (job, instance, peer) onlink_peer_route_installed
+            or instance:onlink_worst_pairs and on (job, peer) (
+              instance:onlink_worst and on (job, instance) instance:onlink_alone),
+            "verdict", "route_missing", "", "")
+          or on (job, instance, peer) label_replace(
+            instance:onlink_worst_pairs and on (job, instance) (
+              instance:onlink_paths_bad == 0
+              or instance:onlink_paths_bad <= count by (job, instance) (onlink_peer_verdict)),
+            "verdict", "no_fault", "", "")
       - alert: OnlinkAgentDown
         expr: up{job=~"onlink.*"} == 0 or on (job, instance) instance:onlink_down
         for: 5m
@@ -329,7 +460,7 @@ groups:
         expr: increase(onlink_netlink_overruns_total[15m]) > 5
         for: 0m
         labels:
-          severity: warning
+          severity: info
         annotations:
           summary: 'The kernel drops notifications for an Onlink agent.'
           description: '{{ $labels.instance }} lost notifications {{ $value | printf "%.0f" }} times within 15 minutes. Routes stay correct, but each time costs CPU. First: timeout 10 ip monitor route link'
@@ -399,7 +530,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Large packets to a peer are lost.'
-          description: 'The path from {{ $labels.instance }} to {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} carries smaller packets than the tunnel and does not report it. Small packets pass. First: onlink paths'
+          description: 'The path from {{ $labels.instance }} to {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} carries smaller packets than its routes allow. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathBlackHole.md
       - alert: OnlinkPathLossy
         expr: max without (kind) (instance:onlink_pair_faults:cause{kind="lossy"})
@@ -590,18 +721,25 @@ groups:
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkAddressesLow.md
       - alert: OnlinkServiceDown
         expr: |-
-          group by (job, instance, name) (label_replace(
-            group by (job, name, node) (
-              onlink_service_lost unless on (job, instance) (instance:onlink_alone or instance:onlink_stranger)),
-            "instance", "$1", "node", "(.*)"))
-          unless on (job, name) onlink_service_instances > 0
+          max without (node) (label_replace(job:onlink_services_down, "instance", "$1", "node", "(.*)"))
         for: 5m
         labels:
           severity: critical
         annotations:
           summary: 'A service has lost its last instance.'
-          description: '{{ $labels.name }}.onlink leads nowhere. Its last instance was on {{ $labels.instance }}, and was not drained. First: onlink services on that host.'
+          description: '{{ $labels.name }}.onlink leads nowhere. Its last instance was on {{ $labels.instance }}. First: onlink services on that host.'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkServiceDown.md
+      - alert: OnlinkSettingDiffers
+        expr: instance:onlink_setting_differs
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A host differs from the others in a shared setting.'
+          description: >-
+            {{ $labels.instance }} has had another value of {{ $labels.setting }} than other hosts for half an hour.
+            First: onlink members
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkSettingDiffers.md
       - alert: OnlinkHostError
         # This rule covers every error that no other alert reports, so it must stay the last one. A pending alert counts too.
         expr: |-

@@ -2,12 +2,16 @@ package io.onlink.control;
 
 import io.onlink.base.config.Setting;
 import io.onlink.control.Survey.Host;
+import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -40,14 +44,61 @@ record Comparison(
         return result;
     }
 
+    /**
+     * Returns a hash from 0 to 2^32 - 1 for each reported setting that should be equal on all hosts. Prometheus
+     * compares the hashes of agents with different versions, so the function must not change.
+     */
+    static Map<String, Long> hashes(Map<String, String> reported) {
+        Map<String, Long> hashes = new HashMap<>();
+        withDefaults(reported).forEach((key, value) -> {
+            if (Setting.ofKey(key).isPresent() && !Setting.mayVary(key)) {
+                hashes.put(key, Integer.toUnsignedLong(value.hashCode()));
+            }
+        });
+        return hashes;
+    }
+
+    /** Returns how to end the difference in a setting. The result is empty if other lines or commands do that job. */
+    List<String> fixes(String key) {
+        Map<String, List<String>> values = differences.getOrDefault(key, Map.of());
+        Setting setting = Setting.ofKey(key).orElse(null);
+        if (setting == null || (setting == Setting.ENCRYPT && values.containsKey("off"))) {
+            return List.of();
+        } else if (setting == Setting.SHARED_RULES || setting == Setting.ACCESS || setting == Setting.ALLOW) {
+            return List.of("on a host with the right access rules, run 'onlink set shared-rules=true',"
+                    + " and then the line that it prints");
+        } else if (setting == Setting.AUTHORITY) {
+            return List.of("give these hosts the same file authority.pub, and restart their agents");
+        }
+        Map.Entry<String, List<String>> usual = Collections.max(
+                values.entrySet(), Comparator.comparingInt(one -> one.getValue().size()));
+        String model = usual.getValue().get(0);
+        String others = Problem.some(values.entrySet().stream()
+                .filter(one -> !one.getKey().equals(usual.getKey()))
+                .flatMap(one -> one.getValue().stream())
+                .toList());
+        Optional<String> assignment = MeshWide.assignment(key, usual.getKey());
+        if (assignment.isEmpty()) {
+            return List.of("'onlink config " + key + "' on " + model + " shows its value; give that to 'onlink set' on "
+                    + others);
+        }
+        return List.of("to use the value of " + model + ", run on " + others + ": onlink set "
+                + Problem.word(assignment.get()));
+    }
+
+    /** Agents of all versions leave out {@code shared-rules} while they do not share their rules. */
+    private static Map<String, String> withDefaults(Map<String, String> reported) {
+        Map<String, String> settings = new HashMap<>(reported);
+        settings.putIfAbsent(Setting.SHARED_RULES.key(), "false");
+        return settings;
+    }
+
     /** Returns the lists of names to which a host with these reported settings belongs, except the list for encrypt. */
     private static List<List<String>> listsFor(
             Map<String, Map<String, List<String>>> all, Map<String, String> reported) {
-        Map<String, String> settings = new HashMap<>(reported);
+        Map<String, String> settings = withDefaults(reported);
         settings.remove(Setting.ENCRYPT.key());
         settings.remove(Report.TOKENS);
-        // Agents of all versions leave this setting out while they do not share their rules.
-        settings.putIfAbsent(Setting.SHARED_RULES.key(), "false");
         return settings.entrySet().stream()
                 .map(one -> hostsWith(all, one.getKey(), one.getValue()))
                 .toList();

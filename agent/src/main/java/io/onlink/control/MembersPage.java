@@ -60,6 +60,10 @@ final class MembersPage {
                         "fix",
                         "make it equal first: hosts may refuse each other's subnets, and that looks like a firewall"));
             }
+            comparison.fixes(setting).stream()
+                    .map(fix -> new Line("fix", fix))
+                    .filter(fix -> !lines.contains(fix))
+                    .forEach(lines::add);
         });
         comparison.variations().forEach((key, values) -> lines.add(new Line("varies", key + ": " + variation(values))));
         survey.relayed().forEach(lines::add);

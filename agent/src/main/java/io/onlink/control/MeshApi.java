@@ -23,6 +23,8 @@ import io.onlink.core.status.Report;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SilentMembers;
+import io.onlink.observe.metrics.Metric;
+import io.onlink.observe.metrics.Readings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,6 +63,7 @@ public final class MeshApi implements Subsystem {
     private final Supplier<NodeStatus> status;
     private final Roster roster;
     private final Supplier<Map<String, String>> settings;
+    private final Map<String, Long> hashes;
     private final Requests requests;
     private final SilentMembers silent;
     private boolean joined;
@@ -84,6 +87,8 @@ public final class MeshApi implements Subsystem {
         this.otherKeys = otherKeys;
         this.roster = roster;
         this.settings = settings;
+        // A change of a setting begins a new run of the agent.
+        this.hashes = Comparison.hashes(settings.get());
         this.requests = new Requests(sender, this::page);
         this.silent = new SilentMembers(roster.name(), System.nanoTime());
     }
@@ -144,6 +149,11 @@ public final class MeshApi implements Subsystem {
     @Override
     public void describe(NodeStatus.Builder to) {
         silent.describe(to);
+    }
+
+    @Override
+    public void measure(Readings to) {
+        to.set(Metric.SHARED_SETTING, hashes);
     }
 
     private void askWhoIsSilent(List<Long> boots) {

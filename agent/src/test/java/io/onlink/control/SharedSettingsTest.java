@@ -107,6 +107,76 @@ class SharedSettingsTest {
         return settings;
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            udp=always | udp=auto | to use the value of h2, run on h1: onlink set udp=auto
+            http=node-ip:5115 | names=false | to use the value of h2, run on h1: onlink set http=127.0.0.1:5115
+            names=false | service-hosts=db@web-* | to use the value of h2, run on h1: onlink set 'service-hosts=db@web-*'
+            encrypt=require | encrypt=prefer | to use the value of h2, run on h1: onlink set encrypt=prefer
+            """)
+    void fixGivesTheValueOfMostHosts(String odd, String usual, String fix) throws Exception {
+        assertThat(fixes(reported(odd), reported(usual), reported(usual))).containsExactly(fix);
+    }
+
+    /** The host that differs must not copy its rules to all others by accident, so the user chooses the source. */
+    @ParameterizedTest
+    @CsvSource({"shared-rules=false", "shared-rules=true access=count allow=b:all"})
+    void rulesHaveOneFix(String odd) throws Exception {
+        Map<String, String> usual = reported("shared-rules=true access=enforce allow=a:all");
+
+        assertThat(fixes(reported(odd), usual, usual))
+                .containsExactly("on a host with the right access rules, run 'onlink set shared-rules=true',"
+                        + " and then the line that it prints");
+    }
+
+    @Test
+    void noFixTurnsEncryptionOffOrSetsAnUnknownKey() throws Exception {
+        assertThat(fixes(reported("encrypt=prefer"), reported(""), reported(""))).isEmpty();
+        assertThat(fixes(Map.of("new", "1"), Map.of("new", "2"), Map.of("new", "2")))
+                .isEmpty();
+    }
+
+    @Test
+    void fixHasNoListThatWasCut() throws Exception {
+        Map<String, String> usual = reported("service-hosts=" + list("s%d@host"));
+
+        assertThat(fixes(reported(""), usual, usual))
+                .containsExactly("'onlink config service-hosts' on h2 shows its value; give that to 'onlink set' on h1");
+    }
+
+    private static List<String> fixes(Map<String, String> h1, Map<String, String> h2, Map<String, String> h3) {
+        return MembersPage.text(mesh(List.of(h1, h2, h3)))
+                .lines()
+                .filter(line -> line.startsWith("fix "))
+                .map(line -> line.substring("fix".length()).strip())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            udp=always                          | udp=auto                            | udp
+            shared-rules=true allow=a:all       | shared-rules=true allow=b:all       | allow
+            shared-rules=true                   | shared-rules=false                  | shared-rules
+            shared-rules=true allow=a:all,b:all | shared-rules=true allow=b:all,a:all | ''
+            allow=a:all                         | allow=b:all                         | ''
+            mtu=1400                            | mtu=1300                            | ''
+            """)
+    void hashesDifferWhereMembersSaysSo(String one, String other, String differing) throws Exception {
+        Map<String, Long> ours = Comparison.hashes(reported("access=count " + one));
+        Map<String, Long> theirs = Comparison.hashes(reported("access=count " + other));
+
+        ours.keySet().retainAll(theirs.keySet());
+        ours.entrySet().removeAll(theirs.entrySet());
+        assertThat(String.join(" ", ours.keySet())).isEqualTo(differing);
+        assertThat(theirs).doesNotContainKeys("mesh keys");
+    }
+
+    /** Agents of all later versions must export the same hash for the same value. */
+    @Test
+    void hashOfAValueIsFixed() throws Exception {
+        assertThat(Comparison.hashes(reported(""))).containsEntry("udp", 3_005_871L);
+    }
+
     @Test
     void hostsWithOtherServiceHostsDiffer() throws Exception {
         Survey survey = mesh(List.of(reported("service-hosts=db@web-1"), reported(""), reported("")));

@@ -10,10 +10,10 @@ import java.util.Map;
 
 /**
  * This class remembers the services that have lost their last instance without a drain. A loss ends when an instance
- * returns, or after an hour. Any thread may call it. Times are those of {@link System#nanoTime}.
+ * returns, or after two days. Any thread may call it. Times are those of {@link System#nanoTime}.
  */
 final class LostServices {
-    static final Duration REMEMBERED = Duration.ofHours(1);
+    static final Duration REMEMBERED = Duration.ofDays(2);
 
     /** Each agent exports a series for each lost service, so it remembers only this many. */
     static final int MAX_LOST = 32;

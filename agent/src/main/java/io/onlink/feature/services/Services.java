@@ -110,6 +110,7 @@ public final class Services implements Subsystem {
                 listings().stream()
                         .filter(one -> one.host().text().equals(config.nodeName()))
                         .collect(Collectors.toMap(Listing::service, one -> one.isOk() ? 1 : 0, Integer::sum)));
+        local.drained().forEach(service -> to.set(Metric.SERVICE_DRAINED, 1, service));
         lost.lastHosts().forEach((service, host) -> to.set(Metric.SERVICE_LOST, 1, service, host.text()));
     }
 

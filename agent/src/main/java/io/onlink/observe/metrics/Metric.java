@@ -30,6 +30,11 @@ public enum Metric {
             "onlink_problems",
             "Errors that 'onlink status' shows, by their code; no series without one",
             Label.open("code")),
+    SHARED_SETTING(
+            Type.GAUGE,
+            "onlink_shared_setting_hash",
+            "Hash of the value of a setting that should be equal on all hosts",
+            Label.open("setting")),
     HOST_GONE(
             Type.GAUGE,
             "onlink_host_gone",
@@ -341,10 +346,15 @@ public enum Metric {
             "onlink_service_instances",
             "Instances on this host to which the name of a service leads",
             Label.open("name")),
+    SERVICE_DRAINED(
+            Type.GAUGE,
+            "onlink_service_drained",
+            "1 while this host has a drain of a service; the name * stands for all",
+            Label.open("name")),
     SERVICE_LOST(
             Type.GAUGE,
             "onlink_service_lost",
-            "1 for an hour after a service has lost its last instance without a drain, with its host; up to 32",
+            "1 for two days after a service has lost its last instance without a drain, with its host; up to 32",
             Label.open("name"),
             Label.open("node")),
     DNS_LOOKUPS(

@@ -314,15 +314,25 @@ class ServicesTest {
     }
 
     @Test
-    void lossEndsAfterAnHour() {
+    void drainHasASeriesUntilItEnds() throws ConfigException {
+        start("service=none");
+        services.local().drain("db");
+        assertThat(Scrapes.lines(services)).contains("onlink_service_drained{name=\"db\"} 1.0");
+
+        services.local().undrain("db");
+        assertThat(Scrapes.lines(services)).noneMatch(line -> line.startsWith("onlink_service_drained"));
+    }
+
+    @Test
+    void lossEndsAfterTwoDays() {
         LostServices losses = new LostServices();
         Instance db = new Instance("db", List.of(Ip.parse("10.42.4.2")));
         losses.follow(List.of(Listing.of(db, new NodeName("ops"))), 0);
         losses.follow(List.of(), SECOND);
 
-        losses.follow(List.of(), 3600 * SECOND);
+        losses.follow(List.of(), 48 * 3600 * SECOND);
         assertThat(losses.lastHosts()).containsOnlyKeys("db");
-        losses.follow(List.of(), 3601 * SECOND);
+        losses.follow(List.of(), (48 * 3600 + 1) * SECOND);
         assertThat(losses.lastHosts()).isEmpty();
     }
 }
