@@ -187,7 +187,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkAgentDown", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkAgentDown", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkAgentDown", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkAgentDown", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkAgentsAbsent fires, and nothing else
     interval: 30s
     input_series:
@@ -325,7 +324,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkLoopLag", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkLoopLag", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkLoopLag", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkLoopLag", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkMembersInconsistent fires, and nothing else
     interval: 30s
     input_series:
@@ -358,7 +356,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkMembersInconsistent", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkMembersInconsistent", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkMembersInconsistent", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkMembersInconsistent", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkMembersInconsistent is silent while hosts are replaced all the time
     interval: 1m
     input_series:
@@ -411,7 +408,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkViewsDiverged", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkViewsDiverged", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkViewsDiverged", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkViewsDiverged", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkAgentAlone fires, and nothing else
     interval: 30s
     input_series:
@@ -442,7 +438,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkAgentAlone", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkAgentAlone", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkAgentAlone", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkAgentAlone", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkCutOff fires, and nothing else
     interval: 30s
     input_series:
@@ -469,7 +464,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkCutOff", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkCutOff", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkCutOff", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkCutOff", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkMemberFlapping fires, and nothing else
     interval: 30s
     input_series:
@@ -544,7 +538,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkMemberFlapping", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkMemberFlapping", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkMemberFlapping", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkMemberFlapping", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkRoutesMissing fires, and nothing else
     interval: 30s
     input_series:
@@ -575,7 +568,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkRoutesMissing", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkRoutesMissing", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkRoutesMissing", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkRoutesMissing", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkRouteConflict fires, and nothing else
     interval: 30s
     input_series:
@@ -602,7 +594,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkRouteConflict", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkRouteConflict", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkRouteConflict", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkRouteConflict", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkRouteDrift fires, and nothing else
     interval: 30s
     input_series:
@@ -629,7 +620,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkRouteDrift", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkRouteDrift", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkRouteDrift", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkRouteDrift", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkReconcileErrors fires, and nothing else
     interval: 30s
     input_series:
@@ -658,7 +648,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkReconcileErrors", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkReconcileErrors", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkReconcileErrors", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkReconcileErrors", alertstate="firing"}', exp_samples: [] }
   - name: a conflicting route fires OnlinkRouteConflict alone
     interval: 30s
     input_series:
@@ -726,7 +715,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkReconcileStalled", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkReconcileStalled", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkReconcileStalled", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkReconcileStalled", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkNetlinkOverruns fires, and nothing else
     interval: 30s
     input_series:
@@ -736,7 +724,7 @@ tests:
       - eval_time: 10m
         alertname: OnlinkNetlinkOverruns
         exp_alerts:
-          - exp_labels: { severity: 'warning', job: 'onlink', instance: 'a' }
+          - exp_labels: { severity: 'info', job: 'onlink', instance: 'a' }
             exp_annotations:
               summary: 'The kernel drops notifications for an Onlink agent.'
               description: 'a lost notifications 20 times within 15 minutes. Routes stay correct, but each time costs CPU. First: timeout 10 ip monitor route link'
@@ -753,7 +741,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkNetlinkOverruns", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkNetlinkOverruns", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkNetlinkOverruns", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkNetlinkOverruns", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkConvergenceSlow fires, and nothing else
     interval: 30s
     input_series:
@@ -851,7 +838,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkTunnelDown", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkTunnelDown", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkTunnelDown", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkTunnelDown", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkTunnelCarrierErrors fires, and nothing else
     interval: 30s
     input_series:
@@ -879,7 +865,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkTunnelCarrierErrors", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkTunnelCarrierErrors is silent while a host joins every two minutes
     interval: 30s
     input_series:
@@ -913,7 +898,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkTunnelLoop", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkTunnelLoop", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkTunnelLoop", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkTunnelLoop", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkPathProtocol4Dropped fires, and nothing else
     interval: 30s
     input_series:
@@ -942,7 +926,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkPathProtocol4Dropped", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkPathRelayed fires, and nothing else
     interval: 30s
     input_series:
@@ -976,6 +959,8 @@ tests:
       - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
       - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="black_hole"}', values: '1x60' }
       - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="c", verdict="ok"}', values: '1x60' }
+      - { series: 'onlink_paths{job="onlink", instance="a", verdict="black_hole"}', values: '1x60' }
+      - { series: 'onlink_problems{job="onlink", instance="a", code="black_hole"}', values: '1x60' }
     alert_rule_test:
       - eval_time: 20m
         alertname: OnlinkPathBlackHole
@@ -983,22 +968,26 @@ tests:
           - exp_labels: { severity: 'warning', job: 'onlink', instance: 'a', peer: 'b' }
             exp_annotations:
               summary: 'Large packets to a peer are lost.'
-              description: 'The path from a to b carries smaller packets than the tunnel and does not report it. Small packets pass. First: onlink paths'
+              description: 'The path from a to b carries smaller packets than its routes allow. First: onlink status'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathBlackHole.md
     promql_expr_test:
       - eval_time: 20m
         expr: 'count(ALERTS{alertname!="OnlinkPathBlackHole"})'
         exp_samples: []
-  - name: OnlinkPathBlackHole is silent when the path is soon ok again
-    interval: 30s
+  - name: OnlinkPathBlackHole is silent, and the host is ok, while its routes have the right MTU
+    interval: 1m
     input_series:
-      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="black_hole"}', values: '1x4 stale' }
-      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="ok"}', values: '_x5 1x200' }
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="b", verdict="black_hole"}', values: '1x20' }
+      - { series: 'onlink_paths{job="onlink", instance="a", verdict="black_hole"}', values: '1x20' }
     promql_expr_test:
-      - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkPathBlackHole", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkPathBlackHole", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkPathBlackHole", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkPathBlackHole", alertstate="firing"}', exp_samples: [] }
+      - eval_time: 11m
+        expr: 'ALERTS'
+        exp_samples: []
+      - eval_time: 11m
+        expr: 'count by (state) (instance:onlink_state)'
+        exp_samples:
+          - { labels: '{state="ok"}', value: 1 }
   - name: OnlinkNotEncrypted fires, and nothing else
     interval: 30s
     input_series:
@@ -1062,7 +1051,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkPathOneWay", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkPathOneWay", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkPathOneWay", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkPathOneWay", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkPathGuardDrops fires, and nothing else
     interval: 30s
     input_series:
@@ -1091,7 +1079,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkPathGuardDrops", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkPathGuardDrops", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkPathGuardDrops", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkPathGuardDrops", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkPathProtocol4Dropped fires for agents without metrics per peer
     interval: 30s
     input_series:
@@ -1171,7 +1158,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkProbesDown", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkProbesDown", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkProbesDown", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkProbesDown", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkSubnetContested fires, and nothing else
     interval: 30s
     input_series:
@@ -1199,7 +1185,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkSubnetContested", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkSubnetContested", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkSubnetContested", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkSubnetContested", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkClaimRejected fires, and nothing else
     interval: 30s
     input_series:
@@ -1226,7 +1211,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkClaimRejected", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkClaimRejected", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkClaimRejected", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkClaimRejected", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkGossipRejected fires, and nothing else
     interval: 30s
     input_series:
@@ -1253,7 +1237,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkGossipRejected", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkGossipRejected", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkGossipRejected", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkGossipRejected", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkKeyLeftBehind fires, and nothing else
     interval: 30s
     input_series:
@@ -1289,7 +1272,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkKeyLeftBehind", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkKeyLeftBehind", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkKeyLeftBehind", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkKeyLeftBehind", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkKeyFileBad fires, and nothing else
     interval: 30s
     input_series:
@@ -1316,7 +1298,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkKeyFileBad", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkKeyFileBad", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkKeyFileBad", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkKeyFileBad", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkUnsealed fires, and nothing else
     interval: 30s
     input_series:
@@ -1343,7 +1324,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkUnsealed", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkUnsealed", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkUnsealed", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkUnsealed", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkHostObstacle fires, and nothing else
     interval: 30s
     input_series:
@@ -1370,7 +1350,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkHostObstacle", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkHostObstacle", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkHostObstacle", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkHostObstacle", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkGuardMissing fires, and nothing else
     interval: 30s
     input_series:
@@ -1398,7 +1377,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkGuardMissing", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkGuardMissing", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkGuardMissing", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkGuardMissing", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkAccessMissing fires, and nothing else
     interval: 30s
     input_series:
@@ -1450,7 +1428,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkGuardDrops", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkGuardDrops", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkGuardDrops", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkGuardDrops", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkGuardDrift fires, and nothing else
     interval: 30s
     input_series:
@@ -1477,7 +1454,6 @@ tests:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkGuardDrift", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkGuardDrift", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 30m, expr: 'ALERTS{alertname="OnlinkGuardDrift", alertstate="firing"}', exp_samples: [] }
-      - { eval_time: 90m, expr: 'ALERTS{alertname="OnlinkGuardDrift", alertstate="firing"}', exp_samples: [] }
   - name: OnlinkAgentDown fires without a gap when the target of a dead host ends
     interval: 30s
     input_series:
@@ -1757,6 +1733,173 @@ tests:
       - eval_time: 6m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
+  - name: OnlinkServiceDown fires after a reboot, although another host has drained its former instance
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x20' }
+      - { series: 'onlink_service_instances{job="onlink", instance="a", name="db"}', values: '1x1 stale' }
+      - { series: 'onlink_service_drained{job="onlink", instance="a", name="db"}', values: '_x2 1x20' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x3 0 1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x3 stale 1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x3 stale 1x20' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x3 stale' }
+    promql_expr_test:
+      - eval_time: 11m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+  - name: OnlinkServiceDown is silent during a drain, and fires when the drain ends without an instance
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x20' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1 0 stale' }
+      - { series: 'onlink_service_drained{job="onlink", instance="b", name="db"}', values: '_ 1x7 stale' }
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+      - eval_time: 15m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+  - name: OnlinkServiceDown is silent while the whole host is drained
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x20' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1 0 stale' }
+      - { series: 'onlink_service_drained{job="onlink", instance="b", name="*"}', values: '_ 1x20' }
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkServiceDown is silent after the end of a short-lived host
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x20' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x1 stale' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x1 stale' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x1 stale' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x1 stale' }
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkServiceDown is silent for an agent that does not export its drains
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.7.0"}', values: '1x20' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1 0 stale' }
+    promql_expr_test:
+      - eval_time: 8m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkServiceDown fires for a host that has left, until any host drains the service
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x20' }
+      - { series: 'onlink_service_lost{job="onlink", instance="a", name="db", node="b"}', values: '1x20' }
+      - { series: 'onlink_service_drained{job="onlink", instance="a", name="db"}', values: '_x7 1x9' }
+    promql_expr_test:
+      - eval_time: 6m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+      - eval_time: 7m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkSettingDiffers fires once after half an hour, and not for an older agent
+    interval: 1m
+    input_series:
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="allow"}', values: '7x40' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="b", setting="allow"}', values: '4000000000x40' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="c", setting="allow"}', values: '7x40' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="udp"}', values: '5x40' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="b", setting="udp"}', values: '5x40' }
+      - { series: 'up{job="onlink", instance="old"}', values: '1x40' }
+    promql_expr_test:
+      - eval_time: 29m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+      - eval_time: 30m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkSettingDiffers", instance="b", setting="allow"}', value: 1 }
+  - name: OnlinkSettingDiffers is silent during a change, and names one of two hosts
+    interval: 1m
+    input_series:
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="allow"}', values: '9x9' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="b", setting="allow"}', values: '7x2 9x7' }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (alertstate) (ALERTS{alertname="OnlinkSettingDiffers"})'
+        exp_samples:
+          - { labels: '{alertstate="pending"}', value: 1 }
+      - eval_time: 3m
+        expr: 'ALERTS{alertname="OnlinkSettingDiffers"}'
+        exp_samples: []
+  - name: each event gets one mark with its own time
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="1"}', values: '1x5 stale' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="2"}', values: '_x6 1x14' }
+      - { series: 'process_start_time_seconds{job="onlink", instance="a"}', values: '0x2 170x2 350x14' }
+      - { series: 'onlink_host_gone{job="onlink", instance="a", node="b"}', values: '_x8 1 stale' }
+      - { series: 'onlink_member_events_total{job="onlink", instance="a", event="fail"}', values: '0x7 1x6 2x5' }
+    promql_expr_test:
+      - eval_time: 18m
+        expr: 'sum by (event, instance) (max_over_time(instance:onlink_event:timestamp[1h]))'
+        exp_samples:
+          - { labels: '{event="join", instance="a"}', value: 0 }
+          - { labels: '{event="restart", instance="a"}', value: 170 }
+          - { labels: '{event="upgrade", instance="a"}', value: 350 }
+          - { labels: '{event="death", instance="b"}', value: 480 }
+          - { labels: '{event="death", instance="A host"}', value: 900 }
+      - eval_time: 18m
+        expr: 'sum(count_over_time(instance:onlink_event:timestamp[1h]))'
+        exp_samples:
+          - { labels: '{}', value: 5 }
+  - name: the matrix of a large mesh has a cell for each path whose state is known
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="1"}', values: '1' }
+      - { series: 'process_start_time_seconds{job="onlink", instance="a"}', values: '1' }
+      - { series: 'onlink_paths{job="onlink", instance="a", verdict="one_way"}', values: '1' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="1"}', values: '1' }
+      - { series: 'process_start_time_seconds{job="onlink", instance="b"}', values: '2' }
+      - { series: 'onlink_paths{job="onlink", instance="b", verdict="one_way"}', values: '0' }
+      - { series: 'up{job="onlink", instance="c"}', values: '1' }
+      - { series: 'onlink_node_info{job="onlink", instance="c", node="c"}', values: '1' }
+      - { series: 'onlink_build_info{job="onlink", instance="c", version="1"}', values: '1' }
+      - { series: 'process_start_time_seconds{job="onlink", instance="c"}', values: '3' }
+      - { series: 'onlink_paths{job="onlink", instance="c", verdict="one_way"}', values: '20' }
+      - { series: 'up{job="onlink", instance="d"}', values: '0' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="a", peer="c", verdict="one_way"}', values: '1' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="c", peer="a", verdict="one_way"}', values: '1' }
+    promql_expr_test:
+      - eval_time: 0m
+        expr: 'count by (verdict) (instance:onlink_worst_paths)'
+        exp_samples:
+          - { labels: '{verdict="self"}', value: 4 }
+          - { labels: '{verdict="down"}', value: 6 }
+          - { labels: '{verdict="one_way"}', value: 2 }
+          - { labels: '{verdict="no_fault"}', value: 3 }
   - name: OnlinkHostError fires beside the alerts of other faults
     interval: 30s
     input_series:

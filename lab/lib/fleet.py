@@ -6,6 +6,7 @@ METRICS is a scrape whose series all hosts get. After SECONDS, a firewall blocks
 """
 
 import json
+import math
 import re
 import sys
 import time
@@ -18,17 +19,18 @@ BROKEN = HOSTS * 2 // 3
 START = time.time()
 PEER_LIMIT = 128
 WORST_PEERS = 10
+SHARED_SETTINGS = 17
 
 # The fleet gives these series its own values, or lacks them while it is healthy.
 OWN = re.compile(
     r"#|onlink_(peer_|node_info|members\{|paths|routes_(des|ins)|tunnel_up|guard_active|probe_up|gossip_sealed|problems"
-    r"|host_gone|host_without|service_|carrier_bytes|reconcile_last|pool_)"
+    r"|host_gone|host_without|service_|carrier_(bytes|packets)|reconcile_last|pool_|shared_|access_active)"
 )
 COMMON = "".join(line + "\n" for line in Path(sys.argv[1]).read_text().splitlines() if not OWN.match(line))
 
 
 def name(host: int) -> str:
-    return f"prod-fra1-shop-worker-{host + 1:03}"
+    return f"web-{host + 1}" if HOSTS < 10 else f"prod-fra1-shop-worker-{host + 1:03}"
 
 
 @cache
@@ -50,22 +52,27 @@ def gauges(host: int, blocked: bool) -> str:
         "probe_up 1",
         "gossip_sealed 1",
     ]
+    lines += [f'shared_setting_hash{{setting="{setting}"}} 1' for setting in range(SHARED_SETTINGS)]
     if bad:
         lines.append(f'problems{{code="no_tunnel"}} {len(bad)}')
     for peer in bad[:WORST_PEERS] if limited else peers:
         verdict = "protocol_4_dropped" if peer in bad else "ok"
         lines.append(f'peer_verdict{{peer="{name(peer)}",verdict="{verdict}"}} 1')
-    return COMMON + "".join(f"onlink_{line}\n" for line in lines)
+        if peer not in bad:
+            lines.append(f'peer_rtt_seconds{{peer="{name(peer)}"}} {0.0002 + (host + peer) % 7 / 10_000}')
+    started = f"process_start_time_seconds {START - 86_400 - host}\n"
+    return COMMON + started + "".join(f"onlink_{line}\n" for line in lines)
 
 
 def scrape(host: int) -> str:
     now = time.time()
-    sent = int((now - START) * 100_000 * (1 + host % 7))
-    return (
-        gauges(host, now - START > int(sys.argv[3]))
-        + f'onlink_carrier_bytes_total{{carrier="ipip",direction="transmit"}} {sent}\n'
-        + f"onlink_reconcile_last_success_timestamp_seconds {now}\n"
-    )
+    packets = int((now - START + 4 * math.sin((now - START) / 20)) * 100 * (1 + host % 7))
+    lines = [f"onlink_reconcile_last_success_timestamp_seconds {now}\n"]
+    for direction in "transmit", "receive":
+        labels = f'{{carrier="ipip",direction="{direction}"}}'
+        lines.append(f"onlink_carrier_packets_total{labels} {packets}\n")
+        lines.append(f"onlink_carrier_bytes_total{labels} {1000 * packets}\n")
+    return gauges(host, now - START > int(sys.argv[3])) + "".join(lines)
 
 
 class Agents(BaseHTTPRequestHandler):
