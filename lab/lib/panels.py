@@ -3,7 +3,7 @@
 panels.py send SECONDS CARRIER,FROM,TO,ADDRESS...   sends UDP between namespaces; prints the bytes for each carrier as JSON
 panels.py traffic DIRECTORY START END SENT          compares the panel "Traffic by kind of path" with that JSON
 panels.py data DIRECTORY START END                  prints the queries that have had no data
-panels.py times DIRECTORY START END                 prints the slowest queries of the overview; fails from one second on
+panels.py times DIRECTORY START END                 prints the slowest queries of the first screens; fails above 0.5 s
 
 DIRECTORY has the dashboards. START and END are seconds since 1970. The exit status is 1 if a check fails.
 """
@@ -24,6 +24,8 @@ from typing import Any
 STEP_SECONDS = 2
 TOLERANCE = 0.05
 PACKET_BYTES = 1300
+FIRST_SCREEN_LINES = 16
+SLOWEST_SECONDS = 0.5
 
 
 def socket_in(namespace: str, address: str) -> socket.socket:
@@ -64,6 +66,7 @@ def queries(directory: str) -> Iterator[tuple[str, str]]:
 def series(
     expression: str, start: str, end: str, step: float = STEP_SECONDS, instant: bool = False
 ) -> list[dict[str, Any]]:
+    expression = expression.replace('instance="$instance"', 'instance=~"$instance"')
     variables = {"$__rate_interval": "10s", "$__range": f"{int(end) - int(start)}s", "$job": ".+", "$instance": ".+"}
     for name, value in variables.items():
         expression = expression.replace(name, value)
@@ -96,22 +99,29 @@ def data(directory: str, start: str, end: str) -> bool:
     return bool(every) and not empty
 
 
+def first_screen(file: Path) -> Iterator[tuple[str, dict[str, Any]]]:
+    board = json.loads(file.read_text())
+    yield from ((one["name"], one) for one in board["annotations"]["list"] if "expr" in one)
+    for panel in board["panels"]:
+        if panel["gridPos"]["y"] <= FIRST_SCREEN_LINES:
+            yield from ((f"{board['title']}: {panel['title']}", target) for target in panel.get("targets", []))
+
+
 def times(directory: str, start: str, end: str) -> bool:
-    board = json.loads((Path(directory) / "onlink-mesh.json").read_text())
-    targets = [(one["name"], one) for one in board["annotations"]["list"] if "expr" in one]
-    for outer in board["panels"]:
-        for panel in [outer, *outer.get("panels", [])]:
-            targets += [(panel["title"], target) for target in panel.get("targets", [])]
+    targets = [target for file in Path(directory).glob("*.json") for target in first_screen(file)]
+    # The dashboard Node shows one host.
+    host = series("topk(1, instance:onlink_state)", start, end, instant=True)[0]["metric"]["instance"]
     took = []
     for title, target in targets:
         began = time.monotonic()
-        # An hour has 240 steps of 15 s, and 60 steps of an annotation.
-        step = (int(end) - int(start)) / (60 if "step" in target else 240)
-        series(target["expr"], start, end, step, target.get("instant", False))
+        # An hour has 240 steps of 15 s.
+        step = (int(end) - int(start)) / 240
+        expression = target["expr"].replace('instance="$instance"', f'instance="{host}"')
+        series(expression, start, end, step, target.get("instant", False))
         took.append((time.monotonic() - began, title))
     for seconds, title in sorted(took, reverse=True)[:5]:
         print(f"           {seconds:.2f} s: {title}")
-    return max(took)[0] < 1
+    return max(took)[0] <= SLOWEST_SECONDS
 
 
 match sys.argv[1:]:
