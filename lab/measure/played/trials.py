@@ -107,7 +107,12 @@ def deaths(host: Host) -> Figures:
 
 
 def pages(host: Host) -> Figures:
-    """Each page once. Then 60 clients at once ask for the largest ones, and do not read them."""
+    """Ten scrapes, and each page once. Then 60 clients at once ask for the largest pages, and do not read them."""
+    host.page("/metrics")
+    cpu = host.cpu()
+    for _ in range(10):
+        host.page("/metrics")
+    yield "one scrape, CPU ms", 100 * (host.cpu() - cpu)
     for path in PAGES:
         if not host.page(path) and path not in NEWER_PAGES:
             raise Failure(f"the agent does not serve {path}")

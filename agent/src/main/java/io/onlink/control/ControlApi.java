@@ -109,7 +109,7 @@ public final class ControlApi implements AutoCloseable {
         this.subsystems = subsystems;
         this.watchdog = watchdog;
         this.problems = new ProblemLog(history);
-        metrics.add(to -> status().causes().stream()
+        metrics.add(to -> status(new NodeStatus.Builder(agent.self(), false).withDrops()).causes().stream()
                 .filter(problem -> !problem.isNote())
                 .forEach(error -> to.add(Metric.PROBLEMS, 1, error.code().label())));
         TrafficRates rates = new TrafficRates(this::traffic);
@@ -222,7 +222,10 @@ public final class ControlApi implements AutoCloseable {
     }
 
     private NodeStatus status(boolean thorough) {
-        NodeStatus.Builder status = new NodeStatus.Builder(agent.self(), thorough);
+        return status(new NodeStatus.Builder(agent.self(), thorough));
+    }
+
+    private NodeStatus status(NodeStatus.Builder status) {
         List<Problem> hangs = watchdog.problems();
         status.readyIf(hangs.isEmpty());
         hangs.forEach(status::problem);

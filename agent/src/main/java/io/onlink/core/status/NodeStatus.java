@@ -145,6 +145,7 @@ public record NodeStatus(
         private Map<NodeName, Silence> silent = Map.of();
         private boolean viewComplete;
         private boolean ready = true;
+        private boolean drops;
         private String notProbing = "the agent is starting";
 
         /** {@code thorough} means that a person asks, so that it is worth reading the kernel for details. */
@@ -159,6 +160,16 @@ public record NodeStatus(
 
         public boolean isThorough() {
             return thorough;
+        }
+
+        /** Asks for the packets that the guard has dropped. They are the only error that needs a read of the kernel. */
+        public Builder withDrops() {
+            drops = true;
+            return this;
+        }
+
+        public boolean wantsDrops() {
+            return thorough || drops;
         }
 
         public void readyIf(boolean condition) {

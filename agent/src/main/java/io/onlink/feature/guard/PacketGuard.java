@@ -208,7 +208,7 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                     .note("packets from the peers' subnets that arrive without a tunnel are not dropped")
                     .run("run", "onlink set guard=nftables"));
         }
-        if (to.isThorough()) {
+        if (to.wantsDrops()) {
             drops(droppedSources(), plan, !config.lans().isEmpty(), overlay()).forEach(to::problem);
         }
     }
