@@ -131,7 +131,8 @@ class SharedSettingsTest {
 
     @Test
     void noFixTurnsEncryptionOffOrSetsAnUnknownKey() throws Exception {
-        assertThat(fixes(reported("encrypt=prefer"), reported(""), reported(""))).isEmpty();
+        assertThat(fixes(reported("encrypt=prefer"), reported(""), reported("")))
+                .isEmpty();
         assertThat(fixes(Map.of("new", "1"), Map.of("new", "2"), Map.of("new", "2")))
                 .isEmpty();
     }
@@ -141,7 +142,8 @@ class SharedSettingsTest {
         Map<String, String> usual = reported("service-hosts=" + list("s%d@host"));
 
         assertThat(fixes(reported(""), usual, usual))
-                .containsExactly("'onlink config service-hosts' on h2 shows its value; give that to 'onlink set' on h1");
+                .containsExactly(
+                        "'onlink config service-hosts' on h2 shows its value; give that to 'onlink set' on h1");
     }
 
     private static List<String> fixes(Map<String, String> h1, Map<String, String> h2, Map<String, String> h3) {

@@ -162,7 +162,7 @@ public record NodeStatus(
             return thorough;
         }
 
-        /** Asks for the packets that the guard has dropped. They are the only error that needs a read of the kernel. */
+        /** Asks for the guard's drops. They are the only error that a status lacks unless it is thorough. */
         public Builder withDrops() {
             drops = true;
             return this;
