@@ -13,6 +13,8 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
 import io.onlink.daemon.RunControl;
 import io.onlink.feature.Subsystem;
 import io.onlink.feature.Subsystems;
@@ -51,6 +53,30 @@ class ControlApiTest {
                     .isEqualTo(Response.lines(503, "not ready\nloop      " + hang + "\n" + Statuses.text(GOOD)));
             watchdog.passed(LoopWatchdog.ROUTES);
             assertThat(api.live().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void scrapeCountsDropsAndReadsNoDetails() throws Exception {
+        Config config = FreshHost.reader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
+        AgentMetrics metrics = new AgentMetrics("0", "0", 0);
+        Subsystems subsystems = new Subsystems(new Resources(), metrics);
+        subsystems.add(new Subsystem() {
+            @Override
+            public void describe(NodeStatus.Builder to) {
+                if (to.isThorough()) {
+                    to.problem(Code.SETTINGS.error("the file was read"));
+                }
+                if (to.wantsDrops()) {
+                    to.problem(Code.GUARD_DROPS.error("the packet guard drops packets"));
+                }
+            }
+        });
+        RunControl agent = new RunControl(config, new Version("0", "0"), new EventQueue());
+        try (ControlApi api = new ControlApi(config, agent, subsystems, watchdog, metrics, Statuses.history())) {
+            assertThat(metrics.scrape("text/plain").lines().filter(line -> line.startsWith("onlink_problems")))
+                    .containsExactly("onlink_problems{code=\"guard_drops\"} 1.0");
+            assertThat(api.status().errors()).isEqualTo(2);
         }
     }
 

@@ -19,6 +19,23 @@ record Board(Path file, Yaml json) {
                 .toList();
     }
 
+    static Board of(String uid) {
+        Path file = Yaml.GRAFANA.resolve("dashboards/" + uid + ".json");
+        return new Board(file, Yaml.read(file));
+    }
+
+    /** Whether this is the dashboard Node. The others show any number of hosts. */
+    boolean showsOneHost() {
+        return json.text("uid").equals("onlink-node");
+    }
+
+    Panel panel(String title) {
+        return panels().stream()
+                .filter(panel -> panel.title().equals(title))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** A panel, but not a row. */
     record Panel(Board board, Yaml json) {
         String title() {
@@ -42,6 +59,14 @@ record Board(Path file, Yaml json) {
             List<Yaml> mappings = new ArrayList<>(defaults().list("mappings"));
             overridden("mappings", matcher -> true).forEach(value -> mappings.addAll(value.list()));
             return mappings;
+        }
+
+        /** The targets of the links in the title, and of the links on values. */
+        List<String> links() {
+            List<Yaml> links = new ArrayList<>(json.list("links"));
+            links.addAll(defaults().list("links"));
+            overridden("links", matcher -> true).forEach(value -> links.addAll(value.list()));
+            return links.stream().map(link -> link.text("url")).toList();
         }
 
         /** The fixed colour of the series with this legend; empty if Grafana chooses one. */
@@ -116,6 +141,7 @@ record Board(Path file, Yaml json) {
     /** The expression with its variables replaced, for all agents of the job onlink. */
     static String substituted(String expression, String rateInterval) {
         return expression
+                .replace("instance=\"$instance\"", "instance=~\"$instance\"")
                 .replace("$__rate_interval", rateInterval)
                 .replace("$__range", "10m")
                 .replace("$job", "onlink")

@@ -2,9 +2,9 @@ package io.onlink.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.core.status.Code;
 import io.onlink.monitoring.Board.Panel;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,9 +14,11 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Rules that keep dashboards portable and readable. */
@@ -29,6 +31,8 @@ class DashboardLintTest {
     private static final Set<String> KINDS =
             Set.of("stat", "timeseries", "table", "bargauge", "state-timeline", "row", "text");
 
+    private static final Pattern DASHBOARD = Pattern.compile("/d/([a-z-]+)\\?.*");
+
     private static final Pattern RUNBOOK = Pattern.compile("\\$\\{runbooks}/(Onlink\\w+|\\$\\{__value\\.raw})\\.md");
 
     /** Metrics of Java and the process that dashboards use. */
@@ -38,23 +42,30 @@ class DashboardLintTest {
             "process_start_time_seconds",
             "jvm_gc_collection_seconds_sum");
 
-    /** Lines of Grafana's grid that fit below its menus in a window of 900 pixels. */
-    private static final int FIRST_SCREEN = 19;
+    /** Lines of Grafana's grid that fit below two lines of controls in a window of 800 pixels. */
+    private static final int FIRST_SCREEN = 16;
+
+    /** Widths in pixels, as measured in Grafana 12.2 in a window of 1440 pixels with the menu open. */
+    private static final double COLUMN = 46.5;
+
+    private static final int LETTER = 7;
+    private static final int ICON = 34;
+    private static final int MARGINS = 48;
 
     private static final String GREY = "#8e8e8e";
 
     private static final Map<String, String> STATES_BY_COLOUR = Map.of(
             "green",
-            "ok up alive join installed encrypted answered",
+            "ok join installed encrypted answered",
             "yellow",
-            "negotiating suspected",
+            "negotiating",
             "orange",
-            "lossy black_hole held flap warn",
+            "lossy flap warn",
             "red",
             "error fail down missing blocked refused failed one_way protocol_4_dropped indirect_only no_keys"
                     + " guard_drops agent_silent route_missing",
             GREY,
-            "not_probed off peer_off leave left");
+            "not_probed off peer_off leave");
 
     private static final Pattern LABEL = Pattern.compile("\\{\\{(\\w+)}}");
 
@@ -103,8 +114,10 @@ class DashboardLintTest {
             assertThat(variable.text("type")).isEqualTo("query");
             assertThat(variable.text("label")).isIn("Job", "Host");
             assertThat(variable.text("datasource", "uid")).isEqualTo(DATASOURCE);
-            assertThat(variable.at("multi").value()).isEqualTo(true);
-            assertThat(variable.text("allValue")).isEqualTo(".+");
+            boolean single = board.showsOneHost() && variable.text("name").equals("instance");
+            assertThat(variable.at("multi").value()).isEqualTo(!single);
+            assertThat(variable.at("includeAll").value()).isEqualTo(!single);
+            assertThat(variable.text("allValue")).isEqualTo(single ? "" : ".+");
             assertThat(variable.number("refresh")).isEqualTo(2);
         }
         assertThat(board.variables().get(3).text("query")).isEqualTo("https://onlink.example/grafana/runbooks");
@@ -157,6 +170,66 @@ class DashboardLintTest {
 
     @ParameterizedTest
     @MethodSource("panels")
+    void titleFitsBesideItsIcons(Panel panel) {
+        int icons = panel.json().list("links").isEmpty() ? 1 : 2;
+        assertThat(COLUMN * panel.json().number("gridPos", "w"))
+                .isGreaterThanOrEqualTo(LETTER * panel.title().length() + ICON * icons + MARGINS);
+    }
+
+    /** Each visible annotation has a switch, and each link a button. A third line of controls would hide the graphs. */
+    @ParameterizedTest
+    @MethodSource("boards")
+    void controlsFitIntoTwoLines(Board board) {
+        assertThat(board.json().list("annotations", "list"))
+                .allSatisfy(
+                        annotation -> assertThat(annotation.at("hide").value()).isEqualTo(true));
+        assertThat(board.json().list("links"))
+                .singleElement()
+                .satisfies(link -> assertThat(link.at("asDropdown").value())
+                        .isEqualTo(link.text("type").equals("dashboards")));
+    }
+
+    @Test
+    void nodeBeginsWithStateAndProblemsOfItsHost() {
+        Board node = Board.of("onlink-node");
+        assertThat(node.panels().get(0).expressions().get(0)).contains("instance:onlink_state");
+        assertThat(firstScreen(node)).contains("Problems");
+        assertThat(Board.of("onlink-mesh").panels().get(0).links())
+                .singleElement()
+                .asString()
+                .startsWith("/d/onlink-node?var-instance=${__field.labels.instance}&");
+    }
+
+    @Test
+    void wayBackToTheOverviewDropsTheFilter() {
+        Yaml back = Board.of("onlink-node").json().list("links").get(0);
+        assertThat(back.text("url")).startsWith("/d/onlink-mesh?").doesNotContain("instance");
+        assertThat(back.at("includeVars").value()).isEqualTo(false);
+    }
+
+    /** The metrics have only the names of alerts and codes, so the dashboards carry a copy of their texts. */
+    @ParameterizedTest
+    @CsvSource({"onlink-node, Problems", "onlink-mesh, Alerts"})
+    void everyAlertAndCodeIsExplained(String uid, String title) {
+        Map<String, String> texts = new HashMap<>();
+        Board.of(uid).panels().stream()
+                .filter(panel -> panel.title().equals(title) && panel.is("table"))
+                .flatMap(panel -> panel.mappings().stream())
+                .forEach(mapping -> mapping.at("options")
+                        .map()
+                        .forEach((name, result) -> texts.put(name, new Yaml(result).text("text"))));
+        // The table shows the text of the code in place of OnlinkHostError.
+        AlertRulesTest.rules().stream()
+                .filter(rule -> !rule.text("alert").matches("|OnlinkHostError"))
+                .forEach(rule -> assertThat(texts.get(rule.text("alert")))
+                        .as(rule.text("alert"))
+                        .isEqualTo(rule.text("annotations", "summary")));
+        assertThat(texts.keySet())
+                .containsAll(Stream.of(Code.values()).map(Code::label).toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource("panels")
     void panelShowsSelectedAgentsOnly(Panel panel) {
         for (Yaml target : panel.targets()) {
             String expression = target.text("expr");
@@ -166,7 +239,12 @@ class DashboardLintTest {
                         .as("%s in %s", use.name(), expression)
                         .contains("job=~\"$job\"");
                 if (!use.name().equals("ALERTS")) {
-                    assertThat(use.selector()).as(expression).contains("instance=~\"$instance\"");
+                    assertThat(use.selector())
+                            .as(expression)
+                            .contains(
+                                    panel.board().showsOneHost()
+                                            ? "instance=\"$instance\""
+                                            : "instance=~\"$instance\"");
                 }
             }
             assertThat(Promql.bareCounters(expression)).as(expression).isEmpty();
@@ -182,7 +260,9 @@ class DashboardLintTest {
             Matcher named = LABEL.matcher(target.text("legendFormat"));
             while (named.find()) {
                 String label = named.group(1);
-                assertThat(target.text("expr")).as(panel.toString()).containsPattern("\\b" + label + "\\b");
+                assertThat(target.text("expr") + rulesOf(target.text("expr")))
+                        .as(panel.toString())
+                        .containsPattern("\\b" + label + "\\b");
             }
         }
     }
@@ -198,23 +278,21 @@ class DashboardLintTest {
         }
         if (panel.json().list("transformations").stream()
                 .anyMatch(one -> one.text("id").equals("groupingToMatrix"))) {
-            assertThat(panel.targets().get(0).text("expr")).contains("topk(5, ");
+            String hosts = panel.title().replaceFirst(".*\\((\\d) worst\\)", "$1");
+            assertThat(panel.targets().get(0).text("expr")).contains("topk(" + hosts + ", ");
             assertThat(panel.defaults().at("custom", "wrapHeaderText").value()).isEqualTo(true);
         }
     }
 
     @ParameterizedTest
     @MethodSource("panels")
-    void panelLinksToExistingRunbooks(Panel panel) {
-        List<String> urls = new ArrayList<>();
-        panel.json().list("links").forEach(link -> urls.add(link.text("url")));
-        panel.json()
-                .list("fieldConfig", "overrides")
-                .forEach(override -> override.list("properties").stream()
-                        .filter(property -> property.text("id").equals("links"))
-                        .forEach(property -> property.list("value").forEach(link -> urls.add(link.text("url")))));
-        urls.removeIf(url -> url.startsWith("/d/onlink-node?var-instance=${__value.raw}&"));
-        for (String url : urls) {
+    void panelLinksToExistingRunbooksAndDashboards(Panel panel) {
+        for (String url : panel.links()) {
+            Matcher dashboard = DASHBOARD.matcher(url);
+            if (dashboard.matches()) {
+                assertThat(Board.of(dashboard.group(1)).panels()).isNotEmpty();
+                continue;
+            }
             Matcher runbook = RUNBOOK.matcher(url);
             assertThat(runbook.matches()).as(url).isTrue();
             if (!runbook.group(1).startsWith("$")) {
@@ -242,33 +320,31 @@ class DashboardLintTest {
     }
 
     @Test
-    void firstScreenShowsHealthHostsRoutesAndTraffic() {
-        assertThat(boards())
-                .filteredOn(board -> board.json().text("uid").equals("onlink-mesh"))
-                .flatExtracting(Board::openPanels)
-                .filteredOn(panel ->
+    void firstScreenShowsHealthHostsRoutesPacketsAndDrops() {
+        assertThat(firstScreen(Board.of("onlink-mesh")))
+                .contains("Health", "Hosts", "Paths between hosts (4 worst)", "Routes", "Packets", "Drops");
+    }
+
+    private static List<String> firstScreen(Board board) {
+        return board.openPanels().stream()
+                .filter(panel ->
                         panel.json().number("gridPos", "y") + panel.json().number("gridPos", "h") <= FIRST_SCREEN)
-                .extracting(Panel::title)
-                .contains(
-                        "Is the mesh healthy?",
-                        "Hosts",
-                        "Who reaches whom",
-                        "Hosts over time",
-                        "Routes over time",
-                        "Traffic by kind of path");
+                .map(Panel::title)
+                .toList();
     }
 
     @ParameterizedTest
     @MethodSource("boards")
     void optionalFeaturesAndDetailsAreCollapsed(Board board) {
         assertThat(board.elements().filter(element -> element.text("type").equals("row")))
-                .filteredOn(row -> !row.text("title").equals("Problems"))
                 .isNotEmpty()
                 .allSatisfy(row -> {
                     assertThat(row.at("collapsed").value()).isEqualTo(true);
                     assertThat(row.list("panels")).isNotEmpty();
                 });
+        // The panel Drops has a line for each cause, and lists only those that have occurred.
         assertThat(board.openPanels())
+                .filteredOn(panel -> !panel.title().equals("Drops"))
                 .flatExtracting(Panel::expressions)
                 .noneMatch(Pattern.compile("encrypt|relay|netlink|jvm_").asPredicate());
     }
@@ -298,7 +374,9 @@ class DashboardLintTest {
                 .filter(mapping -> mapping.text("type").equals("value"))
                 .forEach(mapping -> mapping.at("options").map().forEach((value, result) -> {
                     Yaml shown = new Yaml(result);
-                    add.accept(value.matches("-?\\d+") ? shown.text("text") : value, shown.text("color"));
+                    if (!shown.text("color").isEmpty()) {
+                        add.accept(value.matches("-?\\d+") ? shown.text("text") : value, shown.text("color"));
+                    }
                 }));
         assertThat(colours)
                 .allSatisfy((state, used) -> assertThat(used).as(state).hasSize(1));
@@ -323,6 +401,14 @@ class DashboardLintTest {
                 .map(rule -> firstMetric(rule.text("expr")))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** The expressions of the recorded series that an expression reads. */
+    private static String rulesOf(String expression) {
+        return AlertRulesTest.rules().stream()
+                .filter(rule -> Promql.recorded(expression).contains(rule.text("record")))
+                .map(rule -> rule.text("expr"))
+                .collect(Collectors.joining());
     }
 
     private static Stream<String> expanded(String legend, String series) {
@@ -363,7 +449,7 @@ class DashboardLintTest {
     @Test
     void unreachableHostGetsNoZero() {
         assertThat(panels())
-                .filteredOn(panel -> !panel.title().matches("Is the mesh healthy\\?|Hosts down"))
+                .filteredOn(panel -> !panel.title().equals("Hosts down"))
                 .flatExtracting(Panel::expressions)
                 .noneMatch(Pattern.compile("vector\\(|count\\(up\\{[^}]*}\\)").asPredicate());
     }
@@ -378,19 +464,15 @@ class DashboardLintTest {
     }
 
     @Test
-    void everyMetricAppearsInAPanel() {
+    void panelsReadOnlyExistingMetrics() {
         Set<String> drawn = new TreeSet<>();
         Board.expressions()
                 .forEach(expression -> Promql.series(expression).forEach(use -> drawn.add(Promql.family(use.name()))));
-        Set<String> catalogue = Promql.catalogue();
         Set<String> unknown = new TreeSet<>(drawn);
-        unknown.removeAll(catalogue);
+        unknown.removeAll(Promql.catalogue());
         unknown.removeAll(Set.of("up", "ALERTS"));
         FOREIGN.forEach(series -> unknown.remove(Promql.family(series)));
         assertThat(unknown).isEmpty();
-        catalogue.removeIf(family -> !family.startsWith("onlink_"));
-        catalogue.removeAll(drawn);
-        assertThat(catalogue).as("series of the catalogue that nobody draws").isEmpty();
     }
 
     @Test

@@ -53,10 +53,10 @@ class PromtoolIT {
         }
     }
 
-    /** Two meshes of two agents each under Grafana's "All"; the second diverges, then an agent cannot probe. */
+    /** Two meshes of two agents each under Grafana's "All"; the second diverges for a while, then an agent cannot probe. */
     @Test
     void severalMeshesAreJudgedSeparately() throws IOException {
-        StringBuilder test = new StringBuilder("tests:\n  - interval: 1m\n    input_series:\n");
+        StringBuilder test = begin("1m");
         for (String agent : List.of("a", "b", "w", "x")) {
             String job = agent.compareTo("c") < 0 ? "onlink" : "onlink-west";
             String labels = "{job=\"" + job + "\", instance=\"" + agent + "\"";
@@ -65,19 +65,19 @@ class PromtoolIT {
             series(
                     test,
                     "onlink_membership_view_info" + labels + ", hash=\"" + job + "\"}",
-                    agent.equals("x") ? "1x10 stale" : "1x30");
+                    agent.equals("x") ? "1x10 stale _x10 1x8" : "1x30");
         }
-        series(test, "onlink_membership_view_info{job=\"onlink-west\", instance=\"x\", hash=\"other\"}", "_x11 1x30");
+        series(
+                test,
+                "onlink_membership_view_info{job=\"onlink-west\", instance=\"x\", hash=\"other\"}",
+                "_x11 1x10 stale");
         test.append("    promql_expr_test:\n");
-        for (Panel panel : Board.allPanels().toList()) {
-            if (panel.json().text("type").equals("stat")
-                    && panel.title().matches("Do the hosts agree\\?|Is the mesh healthy\\?")) {
-                boolean views = panel.title().equals("Do the hosts agree?");
-                expect(test, panel, "5m", views ? 1 : 0);
-                expect(test, panel, "20m", 2);
-                expect(test, panel, "25m", views ? 2 : 7);
-            }
-        }
+        Panel agreement = Board.of("onlink-gossip").panel("Hosts agree");
+        expect(test, agreement, "5m", 1);
+        expect(test, agreement, "20m", 2);
+        expectHealth(test, "5m", "ok");
+        expectHealth(test, "20m", "hosts disagree");
+        expectHealth(test, "27m", "not probing");
         Files.writeString(work.resolve("meshes.yml"), test);
         assertThat(Tool.promtool(work, "", "test", "rules", "meshes.yml")).contains("SUCCESS");
     }
@@ -87,8 +87,7 @@ class PromtoolIT {
     void everyErrorLeadsToAnAlertAndColoursTheTile() throws IOException {
         List<String> codes =
                 Stream.of(Code.values()).map(Code::label).distinct().toList();
-        StringBuilder test = new StringBuilder("rule_files: [" + ALERTS.toAbsolutePath() + "/onlink.rules.yml]\n");
-        test.append("tests:\n  - interval: 1m\n    input_series:\n");
+        StringBuilder test = begin("1m");
         for (String code : codes) {
             String labels = "{job=\"onlink\", instance=\"" + code + "\"";
             series(test, "up" + labels + "}", "1x10");
@@ -96,11 +95,50 @@ class PromtoolIT {
         }
         test.append("    promql_expr_test:\n");
         expect(test, "count(ALERTS{alertstate=\"firing\"})", "6m", codes.size());
-        Board.allPanels()
-                .filter(panel -> panel.title().equals("Is the mesh healthy?"))
-                .forEach(tile -> expect(test, tile, "1m", 9));
+        expectHealth(test, "1m", "error: .*");
         Files.writeString(work.resolve("codes.yml"), test);
         assertThat(Tool.promtool(work, "", "test", "rules", "codes.yml")).contains("SUCCESS");
+    }
+
+    /** The instance does not return after a reboot. The rules run once an hour here, so that two days pass quickly. */
+    @Test
+    void alertForServiceLastsLongerThanOneDay() throws IOException {
+        StringBuilder test = begin("1h");
+        String labels = "{job=\"onlink\", instance=\"b\"";
+        series(test, "up" + labels + "}", "1x60");
+        series(test, "onlink_node_info" + labels + ", node=\"b\"}", "1x60");
+        series(test, "onlink_build_info" + labels + ", version=\"0.8.0\"}", "1x60");
+        series(test, "onlink_service_instances" + labels + ", name=\"db\"}", "1 1 stale");
+        test.append("    promql_expr_test:\n");
+        String firing = "count(ALERTS{alertname=\"OnlinkServiceDown\", alertstate=\"firing\"}) or vector(0)";
+        expect(test, firing, "1h", 0);
+        expect(test, firing, "3h", 1);
+        expect(test, firing, "47h", 1);
+        expect(test, firing, "52h", 0);
+        Files.writeString(work.resolve("service.yml"), test);
+        assertThat(Tool.promtool(work, "", "test", "rules", "service.yml")).contains("SUCCESS");
+    }
+
+    /** Begins a test of the rules, with this time between two samples and between two evaluations. */
+    private static StringBuilder begin(String interval) {
+        return new StringBuilder("rule_files: [" + ALERTS.toAbsolutePath() + "/onlink.rules.yml]\n")
+                .append("evaluation_interval: " + interval + "\ntests:\n")
+                .append("  - interval: " + interval + "\n    input_series:\n");
+    }
+
+    /** Expects that the text of the overview's first tile matches this pattern. */
+    private static void expectHealth(StringBuilder to, String time, String state) {
+        String tile = query(Board.of("onlink-mesh").panel("Health"));
+        String marked = "label_replace(" + tile + ", \"found\", \"yes\", \"state\", \"" + state + "\")";
+        expect(
+                to,
+                "count(" + marked + " and on (found) label_replace(vector(1), \"found\", \"yes\", \"\", \"\"))",
+                time,
+                1);
+    }
+
+    private static String query(Panel panel) {
+        return panel.expressions().get(0).replace("$job", ".+").replace("$instance", ".+");
     }
 
     private static void series(StringBuilder to, String series, String values) {
@@ -112,7 +150,7 @@ class PromtoolIT {
     }
 
     private static void expect(StringBuilder to, Panel panel, String time, int value) {
-        expect(to, panel.targets().get(0).text("expr").replace("$job", ".+").replace("$instance", ".+"), time, value);
+        expect(to, query(panel), time, value);
     }
 
     private static void expect(StringBuilder to, String expression, String time, int value) {
