@@ -140,15 +140,30 @@ groups:
             onlink_shared_setting_hash != on (job, setting) group_left () max by (job, setting) (
               onlink_shared_setting_hash
               <= on (job, setting) group_left () quantile by (job, setting) (0.5, onlink_shared_setting_hash))
-            unless on (job, instance) instance:onlink_stranger)
-      # The present time, for each service that has an instance, with one of its hosts.
+            unless on (job, instance) instance:onlink_stranger
+            or instance:onlink_setting_differs and on (job, instance) up == 0)
+      # When each host last had an instance of a service. The value stays for two days after the service's last instance.
+      # It is 0 once only other hosts serve, or the host has left. Agents before 0.8.0 export no drains, and have none.
       - record: job:onlink_service_served:timestamp
         expr: |-
-          time() * group by (job, name, node) (topk by (job, name) (
-            1, (onlink_service_instances > 0) * on (job, instance) group_left (node) instance:onlink_name))
+          time() * group by (job, name, node) (
+            (onlink_service_instances > 0 and on (job, instance) onlink_build_info{version!~"0[.][0-7][.].*"})
+            * on (job, instance) group_left (node) instance:onlink_name)
+          or 0 * (last_over_time(job:onlink_service_served:timestamp[1h]) > 0
+            and on (job, name) onlink_service_instances > 0)
+          or 0 * (job:onlink_service_served:timestamp > 0
+            and on (job, node) (instance:onlink_name offset 1s unless on (job, node) instance:onlink_name))
+          or last_over_time(job:onlink_service_served:timestamp[1h]) > time() - 2 * 86400
+      # The drains of each host. A drain of the whole host counts for each service that it has served.
+      - record: job:onlink_service_drains
+        expr: |-
+          group by (job, name, node) (
+            onlink_service_drained * on (job, instance) group_left (node) instance:onlink_name
+            or job:onlink_service_served:timestamp and on (job, node) (
+              instance:onlink_name and on (job, instance) onlink_service_drained{name="*"}))
       # Services without an instance, with the host of the last one. The agents report the losses that they have seen.
       # They take a shutdown for a drain, so the history adds the services whose last host answers and has no drain.
-      # Agents before 0.8.0 do not export their drains. If the last host has left, a drain on any host counts.
+      # If the last host has left, a drain on any host counts.
       - record: job:onlink_services_down
         expr: |-
           (
@@ -159,14 +174,13 @@ groups:
               unless on (job, node) instance:onlink_name)
             or on (job, name) (
               group by (job, name, node) (
-                topk by (job, name) (1, max_over_time(job:onlink_service_served:timestamp[2d])))
-              and on (job, node) (
-                instance:onlink_name and on (job, instance) onlink_build_info{version!~"0[.][0-7][.].*"}
-                unless on (job, instance) instance:onlink_stranger))
+                job:onlink_service_served:timestamp > 0 and on (job, node) (
+                  instance:onlink_name and on (job, instance) up == 1 unless on (job, instance) instance:onlink_stranger)
+                or job:onlink_service_served:timestamp > 0 and job:onlink_services_down)
+              unless on (job, name) (job:onlink_service_drains and job:onlink_service_served:timestamp > 0))
           )
           unless on (job, name) onlink_service_instances > 0
-          unless on (job, name, node) onlink_service_drained * on (job, instance) group_left (node) instance:onlink_name
-          unless on (job, node) (instance:onlink_name and on (job, instance) onlink_service_drained{name="*"})
+          unless job:onlink_service_drains
       # For the dashboards: the bad paths of each host, and the share of its paths that work, or -1 while it is down.
       - record: instance:onlink_paths_bad
         expr: sum by (job, instance) (onlink_paths{verdict!~"ok|black_hole|not_probed"})
@@ -257,7 +271,7 @@ groups:
                 label_replace(onlink_peer_verdict{verdict!~"ok|black_hole|not_probed"}, "node", "$1", "peer", "(.*)"))
               or 0 * group by (job, node) (instance:onlink_name))
             + on (job, instance) group_left () (
-              instance:onlink_start:timestamp % 1000 / 2000 or on (job, instance) 0 * instance:onlink_name),
+              max by (job, instance) (instance:onlink_start:timestamp % 1000 / 2000 or 0 * instance:onlink_name)),
             "peer", "$1", "node", "(.*)"))
       # For the matrix: all pairs of these hosts. PromQL has no cross product, so each line adds one column.
       - record: instance:onlink_worst_pairs

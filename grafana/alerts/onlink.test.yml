@@ -1733,7 +1733,7 @@ tests:
       - eval_time: 6m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
-  - name: OnlinkServiceDown fires after a reboot, although another host has drained its former instance
+  - name: OnlinkServiceDown fires after a reboot, despite a former host's drain and a missed scrape
     interval: 1m
     input_series:
       - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
@@ -1741,9 +1741,9 @@ tests:
       - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x20' }
       - { series: 'onlink_service_instances{job="onlink", instance="a", name="db"}', values: '1x1 stale' }
       - { series: 'onlink_service_drained{job="onlink", instance="a", name="db"}', values: '_x2 1x20' }
-      - { series: 'up{job="onlink", instance="b"}', values: '1x3 0 1x20' }
-      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x3 stale 1x20' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x3 stale 1x20' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x3 0 1x5 0 1x9' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x3 stale 1x5 stale 1x9' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x3 stale 1x5 stale 1x9' }
       - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x3 stale' }
     promql_expr_test:
       - eval_time: 11m
@@ -1756,8 +1756,8 @@ tests:
       - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
       - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x20' }
       - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x20' }
-      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1 0 stale' }
-      - { series: 'onlink_service_drained{job="onlink", instance="b", name="db"}', values: '_ 1x7 stale' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1 1 0 stale' }
+      - { series: 'onlink_service_drained{job="onlink", instance="b", name="db"}', values: '_x2 1x6 stale' }
     promql_expr_test:
       - eval_time: 8m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
@@ -1766,41 +1766,50 @@ tests:
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples:
           - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
-  - name: OnlinkServiceDown is silent while the whole host is drained
-    interval: 1m
-    input_series:
-      - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
-      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x20' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x20' }
-      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1 0 stale' }
-      - { series: 'onlink_service_drained{job="onlink", instance="b", name="*"}', values: '_ 1x20' }
-    promql_expr_test:
-      - eval_time: 8m
-        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
-        exp_samples: []
-  - name: OnlinkServiceDown is silent after the end of a short-lived host
+  - name: OnlinkServiceDown is silent while one of the last hosts is drained as a whole
     interval: 1m
     input_series:
       - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
       - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x20' }
       - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x20' }
-      - { series: 'up{job="onlink", instance="b"}', values: '1x1 stale' }
-      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x1 stale' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x1 stale' }
-      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x1 stale' }
+      - { series: 'onlink_service_instances{job="onlink", instance="a", name="db"}', values: '1 1 stale' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x20' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1 1 0 stale' }
+      - { series: 'onlink_service_drained{job="onlink", instance="b", name="*"}', values: '_x2 1x20' }
     promql_expr_test:
       - eval_time: 8m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
-  - name: OnlinkServiceDown is silent for an agent that does not export its drains
+  - name: OnlinkServiceDown is silent after the end of a short-lived host, also if its name returns
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x20' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x1 stale 1x9' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x1 stale 1x9' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x1 stale 1x9' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x1 stale' }
+    promql_expr_test:
+      - eval_time: 9m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkServiceDown is silent if the last agent did not export its drains, also after its upgrade
     interval: 1m
     input_series:
       - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
       - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x20' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.7.0"}', values: '1x20' }
-      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1 0 stale' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.7.0"}', values: '1x2 stale' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '_x3 1x9' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x2 stale' }
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x20' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x20' }
+      - { series: 'onlink_service_instances{job="onlink", instance="a", name="db"}', values: '1 1 stale' }
     promql_expr_test:
-      - eval_time: 8m
+      - eval_time: 9m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
   - name: OnlinkServiceDown fires for a host that has left, until any host drains the service
@@ -1819,11 +1828,12 @@ tests:
       - eval_time: 7m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
-  - name: OnlinkSettingDiffers fires once after half an hour, and not for an older agent
+  - name: OnlinkSettingDiffers fires after half an hour despite a missed scrape, and not for an older agent
     interval: 1m
     input_series:
       - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="allow"}', values: '7x40' }
-      - { series: 'onlink_shared_setting_hash{job="onlink", instance="b", setting="allow"}', values: '4000000000x40' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="b", setting="allow"}', values: '4e9x9 stale 4e9x30' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x9 0 1x30' }
       - { series: 'onlink_shared_setting_hash{job="onlink", instance="c", setting="allow"}', values: '7x40' }
       - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="udp"}', values: '5x40' }
       - { series: 'onlink_shared_setting_hash{job="onlink", instance="b", setting="udp"}', values: '5x40' }

@@ -65,13 +65,25 @@ record Comparison(
         if (setting == null || (setting == Setting.ENCRYPT && values.containsKey("off"))) {
             return List.of();
         } else if (setting == Setting.SHARED_RULES || setting == Setting.ACCESS || setting == Setting.ALLOW) {
-            return List.of("on a host with the right access rules, run 'onlink set shared-rules=true',"
-                    + " and then the line that it prints");
+            String copy = "on a host with the right access rules, run 'onlink set shared-rules=true',"
+                    + " and then the line that it prints";
+            // That line copies only the settings that its host has.
+            return setting != Setting.SHARED_RULES && values.containsKey(setting.defaultText())
+                    ? List.of(
+                            copy,
+                            "if " + key + "=" + setting.defaultText() + " is right, run 'onlink unset " + key
+                                    + "' on the other hosts")
+                    : List.of(copy);
         } else if (setting == Setting.AUTHORITY) {
             return List.of("give these hosts the same file authority.pub, and restart their agents");
         }
         Map.Entry<String, List<String>> usual = Collections.max(
                 values.entrySet(), Comparator.comparingInt(one -> one.getValue().size()));
+        if (2 * usual.getValue().size()
+                <= values.values().stream().mapToInt(List::size).sum()) {
+            return List.of("no value of " + key
+                    + " has a majority; choose one, and give it to 'onlink set' on the hosts" + " that lack it");
+        }
         String model = usual.getValue().get(0);
         String others = Problem.some(values.entrySet().stream()
                 .filter(one -> !one.getKey().equals(usual.getKey()))

@@ -118,6 +118,13 @@ class SharedSettingsTest {
         assertThat(fixes(reported(odd), reported(usual), reported(usual))).containsExactly(fix);
     }
 
+    @Test
+    void fixChoosesNoValueWithoutAMajority() throws Exception {
+        assertThat(fixes(reported("udp=always"), reported("udp=auto"), reported("udp=off")))
+                .containsExactly(
+                        "no value of udp has a majority; choose one, and give it to 'onlink set' on the hosts that lack it");
+    }
+
     /** The host that differs must not copy its rules to all others by accident, so the user chooses the source. */
     @ParameterizedTest
     @CsvSource({"shared-rules=false", "shared-rules=true access=count allow=b:all"})
@@ -127,6 +134,14 @@ class SharedSettingsTest {
         assertThat(fixes(reported(odd), usual, usual))
                 .containsExactly("on a host with the right access rules, run 'onlink set shared-rules=true',"
                         + " and then the line that it prints");
+    }
+
+    @Test
+    void fixRemovesTheLastRuleToo() throws Exception {
+        Map<String, String> usual = reported("shared-rules=true access=enforce");
+
+        assertThat(fixes(reported("shared-rules=true access=enforce allow=a:all"), usual, usual))
+                .contains("if allow=none is right, run 'onlink unset allow' on the other hosts");
     }
 
     @Test

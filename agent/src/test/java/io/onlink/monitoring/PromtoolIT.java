@@ -100,18 +100,18 @@ class PromtoolIT {
         assertThat(Tool.promtool(work, "", "test", "rules", "codes.yml")).contains("SUCCESS");
     }
 
-    /** The instance does not return after a reboot. The rules run once an hour here, so that two days pass quickly. */
+    /** The instance does not return after a reboot. The rules run twice an hour here, so that two days pass quickly. */
     @Test
     void alertForServiceLastsLongerThanOneDay() throws IOException {
-        StringBuilder test = begin("1h");
+        StringBuilder test = begin("30m");
         String labels = "{job=\"onlink\", instance=\"b\"";
-        series(test, "up" + labels + "}", "1x60");
-        series(test, "onlink_node_info" + labels + ", node=\"b\"}", "1x60");
-        series(test, "onlink_build_info" + labels + ", version=\"0.8.0\"}", "1x60");
+        series(test, "up" + labels + "}", "1x110");
+        series(test, "onlink_node_info" + labels + ", node=\"b\"}", "1x110");
+        series(test, "onlink_build_info" + labels + ", version=\"0.8.0\"}", "1x110");
         series(test, "onlink_service_instances" + labels + ", name=\"db\"}", "1 1 stale");
         test.append("    promql_expr_test:\n");
         String firing = "count(ALERTS{alertname=\"OnlinkServiceDown\", alertstate=\"firing\"}) or vector(0)";
-        expect(test, firing, "1h", 0);
+        expect(test, firing, "30m", 0);
         expect(test, firing, "3h", 1);
         expect(test, firing, "47h", 1);
         expect(test, firing, "52h", 0);
