@@ -254,7 +254,9 @@ groups:
               (instance:onlink_routes_missing > 0) * 0 + 2.5, "state", "routes missing", "", "")
             or on (job, instance) label_replace(2 - 1 / (instance:onlink_paths_bad > 0), "state", "some paths bad", "", "")
             or on (job, instance) label_replace(
-              topk by (job, instance) (1, onlink_problems) * 0 + 2, "state", "error: $1", "code", "(.*)")
+              topk by (job, instance) (1, onlink_problems unless (
+                onlink_problems{code="no_subnet"} and on (job) instance:onlink_without_subnet)) * 0 + 2,
+              "state", "error: $1", "code", "(.*)")
             or on (job, instance) label_replace((onlink_probe_up == 0) + 0.75, "state", "not probing", "", "")
             or on (job, instance) label_replace(
               instance:onlink_setting_differs * 0.5, "state", "settings differ", "", "")

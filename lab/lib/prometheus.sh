@@ -40,7 +40,6 @@ shorten_waits() {
   sed -i 's/interval: 15s/interval: 4s/' "$1/prometheus/prometheus.yml"
   sed -Ei 's/for: [12]m$/for: 20s/; s/for: 5m$/for: 30s/; s/for: 10m$/for: 60s/; s/for: 15m$/for: 90s/' \
     "$1/prometheus/onlink.rules.yml"
-  sed -i 's/for: 30m$/for: 180s/' "$1/prometheus/onlink.rules.yml"
   [[ ! -d $1/alertmanager ]] || sed -Ei 's/(group_wait|group_interval): .*/\1: 5s/' "$1/alertmanager/alertmanager.yml"
 }
 

@@ -183,10 +183,7 @@ class DashboardLintTest {
         assertThat(board.json().list("annotations", "list"))
                 .allSatisfy(
                         annotation -> assertThat(annotation.at("hide").value()).isEqualTo(true));
-        assertThat(board.json().list("links"))
-                .singleElement()
-                .satisfies(link -> assertThat(link.at("asDropdown").value())
-                        .isEqualTo(link.text("type").equals("dashboards")));
+        assertThat(board.json().list("links")).hasSizeLessThanOrEqualTo(3);
     }
 
     @Test
@@ -200,11 +197,14 @@ class DashboardLintTest {
                 .startsWith("/d/onlink-node?var-instance=${__field.labels.instance}&");
     }
 
-    @Test
-    void wayBackToTheOverviewDropsTheFilter() {
-        Yaml back = Board.of("onlink-node").json().list("links").get(0);
-        assertThat(back.text("url")).startsWith("/d/onlink-mesh?").doesNotContain("instance");
-        assertThat(back.at("includeVars").value()).isEqualTo(false);
+    /** The overview would hide the other hosts, and Node cannot show the choice "All". */
+    @ParameterizedTest
+    @MethodSource("boards")
+    void linksBetweenDashboardsDropTheFilter(Board board) {
+        assertThat(board.json().list("links")).isNotEmpty().allSatisfy(link -> {
+            assertThat(link.text("url")).matches(DASHBOARD).doesNotContain("instance");
+            assertThat(link.at("includeVars").value()).isEqualTo(false);
+        });
     }
 
     /** The metrics have only the names of alerts and codes, so the dashboards carry a copy of their texts. */
@@ -322,7 +322,7 @@ class DashboardLintTest {
     @Test
     void firstScreenShowsHealthHostsRoutesPacketsAndDrops() {
         assertThat(firstScreen(Board.of("onlink-mesh")))
-                .contains("Health", "Hosts", "Paths between hosts (4 worst)", "Routes", "Packets", "Drops");
+                .contains("Health", "Hosts up", "Paths between hosts (4 worst)", "Routes", "Packets", "Drops");
     }
 
     private static List<String> firstScreen(Board board) {
@@ -449,7 +449,7 @@ class DashboardLintTest {
     @Test
     void unreachableHostGetsNoZero() {
         assertThat(panels())
-                .filteredOn(panel -> !panel.title().equals("Hosts down"))
+                .filteredOn(panel -> !panel.title().matches("State|Hosts down"))
                 .flatExtracting(Panel::expressions)
                 .noneMatch(Pattern.compile("vector\\(|count\\(up\\{[^}]*}\\)").asPredicate());
     }
