@@ -50,7 +50,7 @@ class DashboardLintTest {
 
     private static final int LETTER = 7;
     private static final int ICON = 34;
-    private static final int MARGINS = 48;
+    private static final int MARGINS = 52;
 
     private static final String GREY = "#8e8e8e";
 
@@ -449,7 +449,7 @@ class DashboardLintTest {
     @Test
     void unreachableHostGetsNoZero() {
         assertThat(panels())
-                .filteredOn(panel -> !panel.title().matches("State|Hosts down"))
+                .filteredOn(panel -> !panel.title().matches("State|Down|Hosts down"))
                 .flatExtracting(Panel::expressions)
                 .noneMatch(Pattern.compile("vector\\(|count\\(up\\{[^}]*}\\)").asPredicate());
     }

@@ -215,7 +215,7 @@ class LiveMeshIT {
         }
         assertThat(shown)
                 .filteredOn(tile -> !tile.matches("Alerts [1-9].*"))
-                .containsOnly("Health 7", "Hosts up 0", "Hosts down 1", "State 7");
+                .containsOnly("Health 7", "Hosts up 0", "Down 1", "Hosts down 1", "State 7");
     }
 
     /**
