@@ -150,7 +150,11 @@ spec:
             - {name: ipam, mountPath: /run/cni/networks, readOnly: true}
             - {name: run, mountPath: /run/onlink}
             - {name: state, mountPath: /var/lib/onlink}
+            # With the rights for the fast path, an open cgroup is enough to attach eBPF programs to all its processes.
+            - {name: no-cgroups, mountPath: /sys/fs/cgroup, readOnly: true}
       volumes:
+        - name: no-cgroups
+          emptyDir: {}
         - name: key
           projected:
             defaultMode: 256 # 0400

@@ -117,8 +117,8 @@ def exceptions() -> None:
     B.sysctl("netfilter/nf_conntrack_tcp_loose", 1)
     B.nft("delete table ip special")
 
-    busy = "inet onlink-nat fast_busy"
-    others = ", ".join(f"203.0.113.1 . 203.0.113.2 . tcp . 1 . {port}" for port in range(1, 16385))
+    busy = "inet onlink-nat fast_watched"
+    others = ", ".join(f"203.0.113.1 . 203.0.113.2 . tcp . 1 . {port}" for port in range(1, 32769))
     plain.fast()
     after_a_lease(lambda: B.nft(f"flush set {busy}\nadd element {busy} {{ {others} }}"))()
     claim("so does one that the agent cannot watch, because the set is full", plain.is_normal())

@@ -80,7 +80,8 @@ def tickets(records: Records) -> None:
             until = time.monotonic_ns() + 10**10
             details = struct.pack("III", size, size, sequence) + struct.pack("!H2x", identification)
             ticket = struct.pack("3Q", until, records.generation, until) + records.dropped_key + details
-            records.leases.put(records.dropped_key, bytes(LEASE_BYTES))
+            # This lease has a wrong seal. It only says that the previous packet had the same result.
+            records.leases.put(records.dropped_key, records.allowed_lease)
             records.tickets.put(struct.pack("I", 1), ticket)
             sender.sendto(packet, (BOX_B.address, 0))
             records.allowed.server.recv(200)

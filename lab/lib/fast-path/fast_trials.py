@@ -2,6 +2,7 @@
 
 import sys
 
+import fast_host
 import fast_lives
 import fast_packets
 import fast_protections
@@ -25,6 +26,12 @@ TRIALS = {
     "rule-ends": fast_protections.rule_ends,
     "crash": fast_protections.crash,
     "peer-ends": fast_protections.peer_ends,
+    "mirror": fast_host.mirror,
+    "order": fast_host.order,
+    "tunnel-offloads": fast_host.tunnel_offloads,
+    "window": fast_host.window,
+    "reused-index": fast_host.reused_index,
+    "quiet": fast_host.quiet,
     "tracking": fast_lives.tracking,
     "changes": fast_lives.changes,
     "other-programs": fast_lives.other_programs,

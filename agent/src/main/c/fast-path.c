@@ -5,7 +5,7 @@
 // 1. A packet enters the host. The program on that link notes its headers in a *ticket*, and the packet takes the
 //    normal path.
 // 2. The program on another link sees the packet leave. If nftables has tagged the packet, its headers before and after
-//    the normal path become a *lease*.
+//    the normal path become a *lease*. The lease is usable once two packets in a row have had the same result.
 // 3. Until the lease ends, packets with the same headers are rewritten alike, and go straight to that other link.
 //
 //      container's veth: from_container --ticket--> normal path --> uplink: to_uplink
@@ -152,18 +152,25 @@ INLINE void give_ticket(struct __sk_buff *skb, const struct scratch *my, __u64 g
   skb->tc_index = FIRST_TICKET + number;
 }
 
-// Copies the packet's ticket into the scratch memory, and frees the ticket. Returns false if it is that of another
-// packet: the kernel copies the number to all segments of a large packet, and a class can have such a number too.
-INLINE bool take_ticket(__u64 number, struct scratch *my) {
-  struct ticket *ticket = element(&tickets, number);
-  if (!ticket) return false;
+// Copies the ticket into the scratch memory. Returns false if it is that of another packet: the kernel copies the
+// number to all segments of a large packet, and a class can have such a number too.
+INLINE bool read_ticket(const struct ticket *ticket, struct scratch *my) {
   my->ticket = *ticket;
   const struct details *then = &my->ticket.details, *now = &my->details;
-  if (my->ticket.taken_until == 0 || then->id != now->id || then->size != now->size ||
-      then->sequence != now->sequence || my->ticket.before.protocol != my->headers.protocol) {
-    return false;
-  }
-  return __sync_val_compare_and_swap(&ticket->taken_until, my->ticket.taken_until, 0) == my->ticket.taken_until;
+  return then->id == now->id && then->size == now->size && then->sequence == now->sequence &&
+         my->ticket.before.protocol == my->headers.protocol;
+}
+
+// Frees the ticket that read_ticket has copied. Returns false if a copy of the packet has freed it already.
+INLINE bool free_ticket(struct ticket *ticket, const struct scratch *my) {
+  const __u64 taken_until = my->ticket.taken_until;
+  return taken_until != 0 && __sync_val_compare_and_swap(&ticket->taken_until, taken_until, 0) == taken_until;
+}
+
+INLINE bool are_equal(const struct headers *one, const struct headers *other) {
+  __u64 difference = 0;
+  for (int i = 0; i < sizeof *one / 8; i++) difference |= ((const __u64 *)one)[i] ^ ((const __u64 *)other)[i];
+  return difference == 0;
 }
 
 // Sends the packet as the lease in the scratch memory says, and counts it. Returns the verdict.
@@ -229,12 +236,23 @@ INLINE void leave(struct __sk_buff *skb, const bool tunnelled) {
   const bool tagged = (skb->priority & ~PLAIN_PRIORITY) == TAG;
   if (tagged) skb->priority &= PLAIN_PRIORITY;
   if (skb->tc_index < FIRST_TICKET) return;
-  const __u64 number = skb->tc_index - FIRST_TICKET;
+  struct ticket *ticket = element(&tickets, skb->tc_index - FIRST_TICKET);
   skb->tc_index = 0;
-
   struct scratch *my = element(&scratch, 0);
-  if (!my || !read_headers(skb, tunnelled, &my->headers, &my->details) || !take_ticket(number, my)) return;
+  if (!my || !ticket) return;
+  const bool readable = read_headers(skb, tunnelled, &my->headers, &my->details);
+  const bool fits = read_ticket(ticket, my);
+  if (readable ? !fits : !tunnelled) return;
+
+  // A mirror rule copies a packet with its tag and its ticket, and the copy usually leaves first. So the second packet
+  // with a ticket spoils the lease, and the result of the next packet cannot equal it. So does any other kind of packet
+  // on the uplink: it may be a copy of the inner packet, or the original in ESP.
   const struct headers *before = &my->ticket.before, *after = &my->headers;
+  struct lease *earlier = bpf_map_lookup_elem(&leases, before);
+  if (!free_ticket(ticket, my) || !readable) {
+    if (earlier) earlier->after.link = 0;
+    return;
+  }
   const bool came_tunnelled = before->outer.destination != 0;
   if (!tagged || came_tunnelled == tunnelled || (!tunnelled && !reaches_sender(after))) return;
   // A packet keeps its ticket in a container without the programs. No lease may skip such a router.
@@ -244,7 +262,7 @@ INLINE void leave(struct __sk_buff *skb, const bool tunnelled) {
   struct lease *lease = &my->lease;
   lease->after = *after;
   lease->until = my->ticket.lease_until;
-  lease->max_size = my->details.size;
+  lease->max_size = earlier && are_equal(&earlier->after, after) ? my->details.size : 0;
   lease->mark = skb->mark;
   lease->priority = skb->priority;
   lease->seal = seal(my->ticket.generation, before, lease);

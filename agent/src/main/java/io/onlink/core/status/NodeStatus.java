@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -135,7 +136,7 @@ public record NodeStatus(
         private final Self self;
         private final boolean thorough;
         private final List<Problem> problems = new ArrayList<>();
-        private final List<Line> facts = new ArrayList<>();
+        private final List<Function<List<PeerStatus>, Line>> facts = new ArrayList<>();
         private final Map<NodeName, List<PeerStatus.Route>> routes = new HashMap<>();
         private final Map<NodeName, List<PathStatus>> paths = new HashMap<>();
         private final Map<NodeName, PairStatus> pairs = new HashMap<>();
@@ -177,7 +178,12 @@ public record NodeStatus(
         }
 
         public void fact(String label, String text) {
-            facts.add(new Line(label, Problem.printable(text)));
+            factOfPeers(label, peers -> text);
+        }
+
+        /** Adds a fact that depends on what later parts of the agent say about the peers. */
+        public void factOfPeers(String label, Function<List<PeerStatus>, String> text) {
+            facts.add(peers -> new Line(label, Problem.printable(text.apply(peers))));
         }
 
         public void problem(Problem problem) {
@@ -238,7 +244,7 @@ public record NodeStatus(
                     view.rejections(),
                     unrouted,
                     all,
-                    facts,
+                    facts.stream().map(fact -> fact.apply(peers)).toList(),
                     notProbing);
         }
     }

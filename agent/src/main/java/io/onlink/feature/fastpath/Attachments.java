@@ -12,8 +12,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ final class Attachments implements AutoCloseable {
     private final Leases leases;
     private final String tunnel;
     private final String bridge;
+    private final Function<Port, Optional<String>> obstacle;
 
     // These three have the indexes of links: when a veth was first seen, and which links have this run's programs.
     private final Map<Integer, Long> seenAt = new HashMap<>();
@@ -63,8 +66,14 @@ final class Attachments implements AutoCloseable {
     /** A refused filter is not tried again, because each attempt disturbs the link. */
     private @Nullable KernelException refusal;
 
-    /** Connects to the kernel in the calling thread's network namespace. */
-    Attachments(Leases leases, String tunnel, String bridge) throws KernelException {
+    /**
+     * Connects to the kernel in the calling thread's network namespace.
+     *
+     * @param obstacle gets the uplink after each change of a link, and returns a further reason against the fast path
+     */
+    Attachments(Leases leases, String tunnel, String bridge, Function<Port, Optional<String>> obstacle)
+            throws KernelException {
+        this.obstacle = obstacle;
         this.leases = leases;
         this.tunnel = tunnel;
         this.bridge = bridge;
@@ -98,10 +107,16 @@ final class Attachments implements AutoCloseable {
         withOtherTcx.forEach(
                 index -> uses.put(index, uses.getOrDefault(index, TcUse.NONE).withTcx()));
         Placement allowed = Placement.of(links, uses, uplink, tunnel, bridge);
+        if (allowed.uplink().isPresent()) {
+            allowed = obstacle.apply(allowed.uplink().get())
+                    .map(Placement::blocked)
+                    .orElse(allowed);
+        }
         Set<Integer> kept = allowed.veths().stream().map(Port::index).collect(Collectors.toCollection(HashSet::new));
         // Without a veth, the uplink's programs give no lease. They stay, so that the uplink loses no packet.
         links.stream().filter(link -> link.name().equals(uplink)).forEach(link -> kept.add(link.index()));
         detachAllBut(kept, uses);
+        forgetDeletedLinks(links);
 
         Port card = allowed.uplink().orElse(null);
         if (card != null && !attachToUplink(card, uses.getOrDefault(card.index(), TcUse.NONE))) {
@@ -146,6 +161,15 @@ final class Attachments implements AutoCloseable {
         withFilters.retainAll(kept);
         if (seenAt.keySet().retainAll(kept)) {
             leases.endAll();
+        }
+    }
+
+    /** A new link can have the index of one that was just deleted together with its programs. */
+    private void forgetDeletedLinks(List<Port> links) {
+        for (Port link : links) {
+            if (withTcx.containsKey(link.index()) && TcxLinks.count(link) < TcxLinks.PROGRAMS) {
+                Objects.requireNonNull(withTcx.remove(link.index())).close();
+            }
         }
     }
 

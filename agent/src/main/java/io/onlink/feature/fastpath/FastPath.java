@@ -95,8 +95,8 @@ public final class FastPath implements Subsystem, Protection {
     }
 
     private @Nullable Parts load(Config config, boolean guardedByTc) {
-        Optional<Problem> obstacle =
-                FastPathObstacles.find(config, guardedByTc, System.getProperty("os.version", ""), kernelVersion());
+        String release = System.getProperty("os.version", "");
+        Optional<Problem> obstacle = FastPathObstacles.find(config, guardedByTc, release, kernelVersion());
         if (obstacle.isPresent()) {
             problems.update(List.of(obstacle.get()));
             return null;
@@ -109,7 +109,12 @@ public final class FastPath implements Subsystem, Protection {
             return new Parts(
                     leases,
                     rules,
-                    resources.add(new Attachments(leases, config.tunnel(), bridge)),
+                    resources.add(new Attachments(
+                            leases,
+                            tunnel,
+                            bridge,
+                            card -> FastPathObstacles.ofLinks(
+                                    config, card, release, offload -> offload.isOff(tunnel)))),
                     resources.add(new Handover()));
         } catch (KernelException e) {
             release();
@@ -202,7 +207,7 @@ public final class FastPath implements Subsystem, Protection {
         boolean usable = updateLinks(parts);
         try {
             // Connections that were fast need their corrections in any case.
-            parts.handover.pass(usable);
+            parts.handover.pass(usable, System.nanoTime());
             forgetFormerPeers(parts.leases);
             if (usable) {
                 parts.leases.keepAlive();
@@ -267,6 +272,9 @@ public final class FastPath implements Subsystem, Protection {
 
     @Override
     public void describe(NodeStatus.Builder to) {
+        if (to.isThorough() && parts != null) {
+            OpenCgroups.find().ifPresent(to::problem);
+        }
         problems.current().forEach(to::problem);
         if (!problems.current().isEmpty()) {
             to.fact("fast", "not in use");
@@ -274,10 +282,14 @@ public final class FastPath implements Subsystem, Protection {
         }
         Placement now = placement;
         int containers = now.veths().size();
-        to.fact(
-                "fast",
-                "in use on " + uplink + " for " + containers + (containers == 1 ? " container; " : " containers; ")
-                        + packets(counted.total(traffic())));
+        String where = " on " + uplink + " for " + containers + (containers == 1 ? " container" : " containers");
+        String total = "; " + packets(counted.total(traffic()));
+        to.factOfPeers("fast", peers -> {
+            if (peers.stream().noneMatch(peer -> peer.routes().stream().anyMatch(route -> carries(peer, route)))) {
+                return "idle" + where + ", because no peer gets plain IPIP through " + tunnel + total;
+            }
+            return (containers == 0 ? "idle" : "in use") + where + total;
+        });
         if (!now.limited().isEmpty()) {
             to.fact("fast", "not for " + Problem.some(now.limited()) + ", where another program uses tc");
         }
@@ -291,11 +303,15 @@ public final class FastPath implements Subsystem, Protection {
         if (!problems.current().isEmpty()) {
             return "not in use; 'onlink status' says why";
         }
-        if (!route.carrier().equals(SharedIpip.FORMAT.name()) || !route.link().equals(tunnel) || peer.isEncrypted()) {
+        if (!carries(peer, route)) {
             return "not in use, because it carries only plain IPIP through " + tunnel;
         }
         return "in use for busy connections of containers; "
                 + packets(traffic().getOrDefault(peer.peer().nodeIp(), Traffic.NONE));
+    }
+
+    private boolean carries(PeerStatus peer, PeerStatus.Route route) {
+        return route.carrier().equals(SharedIpip.FORMAT.name()) && route.link().equals(tunnel) && !peer.isEncrypted();
     }
 
     private static String packets(Traffic traffic) {
@@ -319,7 +335,7 @@ public final class FastPath implements Subsystem, Protection {
         try {
             parts.leases.suspend();
             if (stopped) {
-                parts.handover.pass(false);
+                parts.handover.finish();
             }
         } catch (KernelException e) {
             LOG.warn("{}", e.text());

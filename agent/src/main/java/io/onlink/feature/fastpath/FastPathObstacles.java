@@ -3,12 +3,15 @@ package io.onlink.feature.fastpath;
 import io.onlink.base.config.Config;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.linux.Offloads;
+import io.onlink.linux.bpf.BpfFilters.Port;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.util.Optional;
+import java.util.function.Predicate;
 
-/** This class finds the reasons why the fast path cannot be used on a host, apart from those of its links. */
+/** This class finds the reasons why the fast path cannot be used on a host, apart from those of tc. */
 final class FastPathObstacles {
     private FastPathObstacles() {}
 
@@ -36,6 +39,26 @@ final class FastPathObstacles {
         }
         if (guardedByTc) {
             return Optional.of(note("it needs the packet guard of nftables, and this host's guard uses tc"));
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns why fast packets would be treated otherwise than normal ones on these links.
+     *
+     * @param isOff whether the tunnel link has an offload turned off
+     */
+    static Optional<String> ofLinks(Config config, Port uplink, String release, Predicate<Offloads> isOff) {
+        // Before Linux 6.15, bpf_redirect_peer keeps the entry of connection tracking that br_netfilter gives a packet.
+        if (uplink.kind().equals("bridge") && !ProcFiles.isSince(release, 6, 15)) {
+            return Optional.of("the node IP is on the bridge " + uplink.name()
+                    + ", where a container's own NAT can break before Linux 6.15");
+        }
+        // The encryption turns the segmentation off for a reason that does not concern fast packets.
+        if (isOff.test(Offloads.CHECKSUM)
+                || (config.encrypt() == Config.Encrypt.OFF && isOff.test(Offloads.SEGMENTATION))) {
+            return Optional.of("an offload of " + config.tunnel() + " is off, and fast packets would skip that link;"
+                    + " turn it off on " + uplink.name() + " instead");
         }
         return Optional.empty();
     }

@@ -10,11 +10,13 @@ import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.nft.NftElement;
 import io.onlink.linux.nft.NftReader;
+import io.onlink.linux.nft.NftSet;
 import io.onlink.linux.nft.NftUapi;
 import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -47,6 +49,9 @@ final class Handover implements AutoCloseable {
     private static final int CTA_PROTOINFO_TCP_FLAGS_ORIGINAL = 4;
     private static final int CTA_PROTOINFO_TCP_FLAGS_REPLY = 5;
 
+    /** Two reads of the watched connections fit into {@link NftSet#LATELY_TIMEOUT} after a connection's last packet. */
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
     private static final int KEY_BYTES = 20;
     private static final int BATCH_BYTES = NetlinkConnection.BATCH * 256;
 
@@ -58,19 +63,45 @@ final class Handover implements AutoCloseable {
     private final NetlinkConnection connection = OwnedTable.connect();
     private final NftReader table = new NftReader(connection, NftUapi.NFPROTO_INET, TableNames.NAT, false);
 
+    // These are the time between two reads of the watched connections, and the time of the last read.
+    private Duration pause = LONGEST_PAUSE;
+    private long watchedAt = System.nanoTime() - LONGEST_PAUSE.toNanos();
+
     /** Connects to the kernel in the calling thread's network namespace. */
     Handover() throws KernelException {}
 
-    /** Corrects the connections that were handed over. With {@code takesNew}, it also hands the new ones over. */
-    void pass(boolean takesNew) throws KernelException {
-        List<NftElement> busy = table.elements(LeaseRules.BUSY.name());
-        if (busy.isEmpty()) {
+    /**
+     * Corrects the busy connections, and from time to time all that were handed over. Call it once a second.
+     *
+     * @param takesNew whether to hand new connections over
+     * @param now a time of {@link System#nanoTime}
+     */
+    void pass(boolean takesNew, long now) throws KernelException {
+        correct(LeaseRules.BUSY, takesNew);
+        if (now - watchedAt >= pause.toNanos()) {
+            correct(LeaseRules.WATCHED, takesNew);
+            watchedAt = now;
+        }
+    }
+
+    /** Corrects all connections that were handed over. Call it after the last lease has ended. */
+    void finish() throws KernelException {
+        correct(LeaseRules.WATCHED, false);
+    }
+
+    private void correct(NftSet set, boolean takesNew) throws KernelException {
+        List<NftElement> all = table.elements(set.name());
+        if (all.isEmpty()) {
             return;
         }
-        TrackedFlow.Timeouts timeouts = new TrackedFlow.Timeouts(
-                timeout("established", 432_000), Math.max(timeout("unacknowledged", 300), timeout("max_retrans", 300)));
-        for (int from = 0; from < busy.size(); from += NetlinkConnection.BATCH) {
-            var flows = read(busy.subList(from, Math.min(busy.size(), from + NetlinkConnection.BATCH)));
+        int unacknowledged = timeout("unacknowledged", 300);
+        int retransmitted = timeout("max_retrans", 300);
+        // The kernel must not forget a connection before its correction, also on a host with short timeouts.
+        pause = Duration.ofSeconds(Math.min(LONGEST_PAUSE.toSeconds(), Math.min(unacknowledged, retransmitted) / 4));
+        TrackedFlow.Timeouts timeouts =
+                new TrackedFlow.Timeouts(timeout("established", 432_000), Math.max(unacknowledged, retransmitted));
+        for (int from = 0; from < all.size(); from += NetlinkConnection.BATCH) {
+            var flows = read(all.subList(from, Math.min(all.size(), from + NetlinkConnection.BATCH)));
             flows.removeIf(flow -> !takesNew && !flow.getValue().handedOver());
             update(flows, timeouts);
         }

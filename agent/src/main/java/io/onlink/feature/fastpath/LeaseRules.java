@@ -22,6 +22,7 @@ import io.onlink.linux.nft.OwnedTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,8 @@ import java.util.stream.IntStream;
  *       #WAITS}.
  *   <li>A second sample puts the connection into the set {@link #BUSY}. Short connections rarely get that far.
  *   <li>{@link Handover} prepares the connection, and replaces the label with {@link #HANDED_OVER}.
- *   <li>From then on, the rules tag each packet that takes the normal path, so that it can earn a lease.
+ *   <li>From then on, the rules tag each packet that takes the normal path, so that it can earn a lease. Such a packet
+ *       also keeps a TCP connection in the set {@link #WATCHED}.
  * </ol>
  */
 final class LeaseRules {
@@ -46,6 +48,7 @@ final class LeaseRules {
     static final int WAITS = 115;
 
     static final NftSet BUSY = new NftSet("fast_busy", NftSet.Kind.ACTIVE, NftSet.Key.CONNECTION4, 16384);
+    static final NftSet WATCHED = new NftSet("fast_watched", NftSet.Kind.LATELY, NftSet.Key.CONNECTION4, 32768);
 
     /**
      * The tag is this tc class, added to the packet's priority. The constant TAG in {@code fast-path.c} is the same.
@@ -103,9 +106,17 @@ final class LeaseRules {
         add.accept(
                 CANDIDATE,
                 ANY.tracked(NftUapi.NFT_CT_STATUS, IPS_HELPER | IPS_SEQ_ADJUST).then(RETURN));
+        // A connection that the user keeps on the normal path must keep the check of its window.
+        add.accept(
+                CANDIDATE,
+                ANY.then(
+                        loadMeta(NftUapi.NFT_META_PRIORITY),
+                        NftExpression.maskU32(~Collections.max(PLAIN_PRIORITIES)),
+                        compareU32(Comparison.NEQ, 0),
+                        RETURN));
         NftMatch answered = ANY.tracked(NftUapi.NFT_CT_STATUS, IPS_ASSURED);
         for (int protocol : List.of(TCP, UDP)) {
-            add.accept(CANDIDATE, is(protocol).and(has(WAITS)).and(addToBusy()));
+            add.accept(CANDIDATE, is(protocol).and(has(WAITS)).and(addTo(BUSY)));
         }
         add.accept(CANDIDATE, has(HANDED_OVER).then(RETURN));
         for (int protocol : List.of(TCP, UDP)) {
@@ -122,7 +133,7 @@ final class LeaseRules {
         add.accept(KNOWN, has(WAITS).then(RETURN));
         for (NftMatch way : List.of(forwarded(tunnel, bridge), forwarded(bridge, tunnel))) {
             // The agent must keep watching a fast TCP connection. If the set is full, the packet gets no tag.
-            add.accept(KNOWN, way.and(is(TCP)).and(addToBusy()).then(goTo(TAGGED)));
+            add.accept(KNOWN, way.and(is(TCP)).and(addTo(WATCHED)).then(goTo(TAGGED)));
             add.accept(KNOWN, way.and(is(UDP)).then(goTo(TAGGED)));
         }
 
@@ -138,7 +149,7 @@ final class LeaseRules {
         return new NftTable(
                 List.of(NatTable.FORWARDED),
                 List.of(SAMPLED, CANDIDATE, KNOWN, TAGGED),
-                Map.of(BUSY, List.of()),
+                Map.of(BUSY, List.of(), WATCHED, List.of()),
                 rules,
                 Map.of());
     }
@@ -193,14 +204,14 @@ final class LeaseRules {
     }
 
     /** The key has the addresses and ports of the connection's first packet, before any translation. */
-    private static NftMatch addToBusy() {
+    private static NftMatch addTo(NftSet set) {
         return ANY.then(
                 original(NFT_CT_SRC_IP, 0),
                 original(NFT_CT_DST_IP, 4),
                 loadMeta(NftUapi.NFT_META_L4PROTO, NftExpression.register(8)),
                 original(NFT_CT_PROTO_SRC, 12),
                 original(NFT_CT_PROTO_DST, 16),
-                NftExpression.addToSet(BUSY.name()));
+                NftExpression.addToSet(set.name()));
     }
 
     private static NftExpression original(int field, int offsetInKey) {

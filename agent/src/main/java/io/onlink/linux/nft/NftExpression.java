@@ -181,7 +181,7 @@ public record NftExpression(String name, Consumer<MessageWriter> attributes) {
     }
 
     /** A mask for a number in host byte order. */
-    static NftExpression maskU32(int bits) {
+    public static NftExpression maskU32(int bits) {
         return mask(HexFormat.of().formatHex(inHostOrder(bits)));
     }
 

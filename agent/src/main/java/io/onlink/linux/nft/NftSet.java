@@ -25,6 +25,8 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
 
     static final Duration ACTIVE_TIMEOUT = Duration.ofSeconds(10);
 
+    public static final Duration LATELY_TIMEOUT = Duration.ofSeconds(70);
+
     /** The maximum number of elements that rules can add. Later ones are not stored. */
     public static final int MAX_DYNAMIC = 1024;
 
@@ -88,7 +90,9 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
         /** Keys that rules add. They expire {@link #LOG_TIMEOUT} after the last packet, and are no part of the table's content. */
         LOG(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL),
         /** These keys are like those of {@link #LOG}, but expire after {@link #ACTIVE_TIMEOUT}, and count nothing. */
-        ACTIVE(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL);
+        ACTIVE(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL),
+        /** These keys are like those of {@link #ACTIVE}, but expire after {@link #LATELY_TIMEOUT}. */
+        LATELY(NftUapi.NFT_SET_TIMEOUT | NftUapi.NFT_SET_EVAL);
 
         private final int flags;
 
@@ -98,7 +102,7 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
 
         /** Returns whether the elements are part of the table's content, which the agent compares and restores. */
         boolean isContent() {
-            return this != LOG && this != ACTIVE;
+            return this != LOG && this != ACTIVE && this != LATELY;
         }
     }
 
@@ -120,6 +124,7 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
             case RECENT -> writeTimeout(message, TIMEOUT);
             case LOG -> writeTimeout(message, LOG_TIMEOUT);
             case ACTIVE -> writeTimeout(message, ACTIVE_TIMEOUT);
+            case LATELY -> writeTimeout(message, LATELY_TIMEOUT);
             case PLAIN, PREFIXES, COUNTERS -> {
                 // No further attributes.
             }

@@ -1,0 +1,29 @@
+package io.onlink.feature.fastpath;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OpenCgroupsTest {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            the host's cgroups      | 0000008000001000 | /onlink.service | /        | true  | true
+            a hidden directory      | 0000008000001000 | /onlink.service | /        | false | false
+            a private namespace     | 0000008000001000 | /               | /        | true  | false
+            only the own cgroup     | 0000008000001000 | /pod/onlink     | /pod/onlink | true | false
+            above the own namespace | 0000008000001000 | /               | /../..   | true  | true
+            root                    | 000001ffffffffff | /user.slice     | /        | true  | false
+            """)
+    void noteNamesACgroupOfOtherProcesses(
+            String name, String rights, String own, String top, boolean visible, boolean noted) {
+        List<String> mounts = List.of(
+                "22 1 0:5 / /proc rw - proc proc rw", "30 22 0:26 " + top + " /mnt/groups ro - cgroup2 cgroup2 rw");
+
+        var note = OpenCgroups.find(List.of("CapEff:\t" + rights), List.of("0::" + own), mounts, any -> visible);
+
+        assertThat(note.isPresent()).isEqualTo(noted);
+        note.ifPresent(problem -> assertThat(problem.encode()).contains("InaccessiblePaths=/mnt/groups"));
+    }
+}
