@@ -1,5 +1,4 @@
-// Attaches a program to the egress of a link with tcx, which needs Linux 6.6. Unlike a filter of tc, that leaves no
-// qdisc that would keep an agent from using the fast path.
+// Attaches a program to the egress of a link with tcx, which needs Linux 6.6.
 //
 // usage: attach-egress OBJECT PROGRAM LINK
 #include <bpf/bpf.h>

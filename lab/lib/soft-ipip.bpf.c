@@ -7,7 +7,7 @@
 
 #define HOST(number) bpf_htonl(0xc0000200 + (number))
 
-// This program is for the egress of the tunnel link.
+// This program is for the egress of a link that gets all packets of the tunnel link.
 SEC("tc") int wrap(struct __sk_buff *skb) {
   struct iphdr inner, outer;
   if (skb->protocol != bpf_htons(ETH_P_IP) || bpf_skb_load_bytes(skb, ETH_HLEN, &inner, IP_BYTES)) return TC_ACT_UNSPEC;

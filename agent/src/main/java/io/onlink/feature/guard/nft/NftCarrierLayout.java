@@ -82,6 +82,7 @@ final class NftCarrierLayout {
             new NftChain("direct-sent", NftUapi.NF_INET_POST_ROUTING, NftLayout.PRIORITY_LAST);
     private static final String CHECK_SOURCE = "check-source";
     private static final String CHECK_FRAGMENT = "check-fragment";
+    private static final String CHECK_LINK = "check-link";
     private static final String CHECK_TAG = "check-tag";
     private static final String CHECK_DESTINATION = "check-destination";
 
@@ -378,13 +379,16 @@ final class NftCarrierLayout {
         if (sources.isEmpty()) {
             return;
         }
-        add(INNER.name(), link(LinkProperty.NAME, "lo").accept());
-        add(INNER.name(), link(LinkProperty.NAME, tunnel).accept());
-        add(INNER.name(), link(LinkProperty.KIND, "ipip").accept());
+        // The addresses come first, because comparing the names of links costs more, and most packets need not do that.
         for (Family family : Family.values()) {
             NftSet set = addPrefixes("tunnel_only", family, sources);
-            add(INNER.name(), family(family).in(source(family, 0), set).drop(DropReason.SPOOFED.label()));
+            add(INNER.name(), family(family).in(source(family, 0), set).then(jump(CHECK_LINK)));
         }
+        addChain(CHECK_LINK);
+        add(CHECK_LINK, link(LinkProperty.NAME, tunnel).accept());
+        add(CHECK_LINK, link(LinkProperty.NAME, "lo").accept());
+        add(CHECK_LINK, link(LinkProperty.KIND, "ipip").accept());
+        add(CHECK_LINK, ANY.drop(DropReason.SPOOFED.label()));
     }
 
     /** The table ip onlink counts plain IPIP. */
@@ -410,6 +414,16 @@ final class NftCarrierLayout {
 
     /** Direct routes have no link of their own that counts for them. */
     private void countDirect(Collection<Prefix> direct) {
+        for (NftSet counters : List.of(NftLayout.RECEIVED, NftLayout.SENT)) {
+            sets.merge(
+                    counters,
+                    List.of(NftElement.of(GuardCounts.DIRECT.bytes(), "")),
+                    (peers, one) -> Stream.concat(peers.stream(), one.stream()).toList());
+        }
+        // The two chains would cost an encrypted request a twelfth more, although they have nothing to count.
+        if (direct.isEmpty()) {
+            return;
+        }
         NftSet set = addPrefixes("direct", Family.IPV4, direct);
         countDirect(DIRECT_RECEIVED, NftUapi.NFT_META_IIFNAME, NftExpression.SOURCE, set, NftLayout.RECEIVED);
         countDirect(DIRECT_SENT, NftUapi.NFT_META_OIFNAME, destination(Family.IPV4), set, NftLayout.SENT);
@@ -417,10 +431,6 @@ final class NftCarrierLayout {
 
     private void countDirect(NftChain chain, int linkName, NftExpression address, NftSet direct, NftSet counters) {
         baseChains.add(chain);
-        sets.merge(
-                counters,
-                List.of(NftElement.of(GuardCounts.DIRECT.bytes(), "")),
-                (peers, one) -> Stream.concat(peers.stream(), one.stream()).toList());
         List.of(tunnel, Device.PREFIX + "+")
                 .forEach(link -> add(chain.name(), ANY.named(linkName, link).accept()));
         // The mask turns every address into the key of that element.
