@@ -26,7 +26,12 @@ def send_numbers(flow: Udp, bursts: int, each: int, pause: float) -> list[int]:
 
 
 def mirror() -> None:
-    """C stands in for the sensor. Its guard drops the copies, so they do no harm."""
+    """C stands in for the sensor, so it must not forward the copies."""
+    with C.rule("prerouting priority -500", f"iifname eth0 ip daddr != {C.address} drop"):
+        mirror_to_c()
+
+
+def mirror_to_c() -> None:
     A.run(f"ping -c 1 {C.address}")
     for hook, packets in (("postrouting", "oifname eth0 ip protocol 4"), ("forward", "iifname mybr0")):
         flow = Udp(hosts=(A,))
@@ -126,7 +131,12 @@ def quiet() -> None:
         return f". {flow.port} " in B.run("nft list set inet onlink-nat fast_busy")
 
     claim("a connection with a request now and then is not busy", soon(lambda: not is_busy(), 1))
+    # This packet gives the connection a short timeout, as unseen acknowledgments would.
+    B.sysctl("netfilter/nf_conntrack_tcp_timeout_established", 200)
+    after_a_lease(lambda: None)()
+    flow.exchange()
+    after_a_lease(lambda: None)()
+    shortened = flow.tracked(B)[1] <= 200
+    B.sysctl("netfilter/nf_conntrack_tcp_timeout_established", 432_000)
+    claim("the agent still corrects its timeout", shortened and all_tracked(flow, "ESTABLISHED", FOUR_DAYS))
     claim("it becomes fast again", flow.becomes_fast())
-    flow.stream(8)
-    B.run(f"conntrack -U -p tcp --orig-port-dst {flow.port} -t 200")
-    claim("the agent still corrects its timeout", all_tracked(flow, "ESTABLISHED", FOUR_DAYS))

@@ -78,6 +78,18 @@ class NftCarriersTest {
     }
 
     @Test
+    void chainsThatCountDirectRoutesComeWithTheFirstOne() throws Exception {
+        inside(guard -> {
+            guard.replaceCarriers(ALL);
+            guard.replaceCarriers(new CarrierTable(
+                    Set.of(new GuardRule.WithoutTunnel(Set.of(Ipv4.parse("10.99.0.2")))), ALL.addresses()));
+            assertThat(Namespace.run("nft list ruleset"))
+                    .contains("ip saddr @direct4 ip saddr & 0.0.0.0 == @received_from accept")
+                    .contains("ip daddr @direct4 ip daddr & 0.0.0.0 == @sent_to accept");
+        });
+    }
+
+    @Test
     void rulesetMatchesTheReferenceFile() throws Exception {
         inside(guard -> {
             guard.replaceCarriers(ALL);
