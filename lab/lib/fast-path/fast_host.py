@@ -140,3 +140,9 @@ def quiet() -> None:
     B.sysctl("netfilter/nf_conntrack_tcp_timeout_established", 432_000)
     claim("the agent still corrects its timeout", shortened and all_tracked(flow, "ESTABLISHED", FOUR_DAYS))
     claim("it becomes fast again", flow.becomes_fast())
+
+    def streams_busily() -> bool:
+        flow.stream(8)
+        return is_busy()
+
+    claim("a bulk transfer makes it busy again", soon(streams_busily))

@@ -58,7 +58,8 @@ final class FastPathObstacles {
         if (isOff.test(Offloads.CHECKSUM)
                 || (config.encrypt() == Config.Encrypt.OFF && isOff.test(Offloads.SEGMENTATION))) {
             return Optional.of("an offload of " + config.tunnel() + " is off, and fast packets would skip that link;"
-                    + " turn it off on " + uplink.name() + " instead");
+                    + " turn it off on " + uplink.name() + " instead, and run 'ethtool -K " + config.tunnel()
+                    + " tx on tso on'");
         }
         return Optional.empty();
     }

@@ -60,12 +60,16 @@ final class LeaseRules {
 
     private static final int SAMPLING = 128;
 
+    /** Only the offloads of a fast stream make packets of this size. It must be a power of two. */
+    private static final int BULK_BYTES = 16384;
+
     private static final String SAMPLED = "fast_sampled";
     private static final String CANDIDATE = "fast_candidate";
     private static final String KNOWN = "fast_known";
     private static final String TAGGED = "fast_tagged";
 
     // These values are from nf_tables.h and nf_conntrack_common.h in linux/netfilter.
+    private static final int NFT_META_LEN = 0;
     private static final int NFTA_CT_DIRECTION = 3;
     private static final int NFTA_CT_SREG = 4;
     private static final int NFT_CT_PROTO_SRC = 11;
@@ -131,6 +135,10 @@ final class LeaseRules {
                         compareU8(Comparison.NEQ, 0));
         add.accept(KNOWN, ends.and(setWaits()));
         add.accept(KNOWN, has(WAITS).then(RETURN));
+        // Within seconds, a bulk transfer can pass the 2 GiB after which uncorrected flags make a reset invalid.
+        NftMatch bulk =
+                ANY.then(loadMeta(NFT_META_LEN), NftExpression.maskU32(-BULK_BYTES), compareU32(Comparison.NEQ, 0));
+        add.accept(KNOWN, bulk.and(is(TCP)).and(addTo(BUSY)));
         for (NftMatch way : List.of(forwarded(tunnel, bridge), forwarded(bridge, tunnel))) {
             // The agent must keep watching a fast TCP connection. If the set is full, the packet gets no tag.
             add.accept(KNOWN, way.and(is(TCP)).and(addTo(WATCHED)).then(goTo(TAGGED)));

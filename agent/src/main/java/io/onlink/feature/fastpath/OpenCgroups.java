@@ -22,11 +22,7 @@ final class OpenCgroups {
     /** Returns a note if this process can open a cgroup of other processes. */
     static Optional<Problem> find() {
         try {
-            return find(
-                    lines("status"),
-                    lines("cgroup"),
-                    lines("mountinfo"),
-                    directory -> Files.exists(Path.of(directory, "cgroup.procs")));
+            return find(lines("status"), lines("cgroup"), lines("mountinfo"), file -> Files.exists(Path.of(file)));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -39,10 +35,10 @@ final class OpenCgroups {
     /**
      * The lists are the lines of the three files with these names in {@code /proc/self}; see proc(5).
      *
-     * @param isVisible whether a mount point still shows its cgroup, because another mount may cover it
+     * @param exists whether this process sees a file
      */
     static Optional<Problem> find(
-            List<String> status, List<String> cgroup, List<String> mountinfo, Predicate<String> isVisible) {
+            List<String> status, List<String> cgroup, List<String> mountinfo, Predicate<String> exists) {
         // An agent with all rights of root gains nothing from a cgroup.
         if (status.stream()
                 .anyMatch(line -> line.startsWith("CapEff:\t")
@@ -52,13 +48,17 @@ final class OpenCgroups {
         for (String mount : mountinfo) {
             // The fourth field is the cgroup at the top of the mount, and the fifth is its directory.
             String[] fields = mount.split(" ", -1);
-            if (mount.contains(" - cgroup2 ") && !cgroup.contains("0::" + fields[3]) && isVisible.test(fields[4])) {
+            if (!mount.contains(" - cgroup2 ") || !exists.test(fields[4] + "/cgroup.procs")) {
+                continue;
+            }
+            // Only the host's root cgroup lacks the file cgroup.type.
+            if (!cgroup.contains("0::" + fields[3]) || !exists.test(fields[4] + "/cgroup.type")) {
                 return Optional.of(Code.FAST_PATH
                         .note("an attacker in the agent could attach eBPF programs to other processes, through "
                                 + fields[4])
-                        .advise("hide that directory: add 'InaccessiblePaths=" + fields[4]
+                        .advise("hide that directory: add 'InaccessiblePaths=-" + fields[4]
                                 + "' to the section [Service] of the agent's unit, or give its container '--tmpfs "
-                                + fields[4] + "'"));
+                                + fields[4] + "'; then restart the agent"));
             }
         }
         return Optional.empty();

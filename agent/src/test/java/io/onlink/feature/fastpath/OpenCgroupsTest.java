@@ -9,21 +9,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OpenCgroupsTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            the host's cgroups      | 0000008000001000 | /onlink.service | /        | true  | true
-            a hidden directory      | 0000008000001000 | /onlink.service | /        | false | false
-            a private namespace     | 0000008000001000 | /               | /        | true  | false
-            only the own cgroup     | 0000008000001000 | /pod/onlink     | /pod/onlink | true | false
-            above the own namespace | 0000008000001000 | /               | /../..   | true  | true
-            root                    | 000001ffffffffff | /user.slice     | /        | true  | false
+            the host's cgroups      | 0000008000001000 | /onlink.service | /           | procs      | true
+            the host's root cgroup  | 0000008000001000 | /               | /           | procs      | true
+            a hidden directory      | 0000008000001000 | /onlink.service | /           | none       | false
+            a private namespace     | 0000008000001000 | /               | /           | procs type | false
+            only the own cgroup     | 0000008000001000 | /pod/onlink     | /pod/onlink | procs type | false
+            above the own namespace | 0000008000001000 | /               | /../..      | procs type | true
+            root                    | 000001ffffffffff | /user.slice     | /           | procs      | false
             """)
     void noteNamesACgroupOfOtherProcesses(
-            String name, String rights, String own, String top, boolean visible, boolean noted) {
+            String name, String rights, String own, String top, String files, boolean noted) {
         List<String> mounts = List.of(
                 "22 1 0:5 / /proc rw - proc proc rw", "30 22 0:26 " + top + " /mnt/groups ro - cgroup2 cgroup2 rw");
 
-        var note = OpenCgroups.find(List.of("CapEff:\t" + rights), List.of("0::" + own), mounts, any -> visible);
+        var note = OpenCgroups.find(
+                List.of("CapEff:\t" + rights),
+                List.of("0::" + own),
+                mounts,
+                file -> files.contains(file.replace("/mnt/groups/cgroup.", "")));
 
         assertThat(note.isPresent()).isEqualTo(noted);
-        note.ifPresent(problem -> assertThat(problem.encode()).contains("InaccessiblePaths=/mnt/groups"));
+        note.ifPresent(problem -> assertThat(problem.encode()).contains("InaccessiblePaths=-/mnt/groups"));
     }
 }
