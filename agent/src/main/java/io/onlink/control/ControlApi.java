@@ -109,7 +109,7 @@ public final class ControlApi implements AutoCloseable {
         this.subsystems = subsystems;
         this.watchdog = watchdog;
         this.problems = new ProblemLog(history);
-        metrics.add(to -> status(new NodeStatus.Builder(agent.self(), false).withDrops()).causes().stream()
+        metrics.add(to -> status(new NodeStatus.Builder(agent.self(), false).errorsOnly()).causes().stream()
                 .filter(problem -> !problem.isNote())
                 .forEach(error -> to.add(Metric.PROBLEMS, 1, error.code().label())));
         TrafficRates rates = new TrafficRates(this::traffic);

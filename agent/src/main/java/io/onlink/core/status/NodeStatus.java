@@ -146,7 +146,7 @@ public record NodeStatus(
         private Map<NodeName, Silence> silent = Map.of();
         private boolean viewComplete;
         private boolean ready = true;
-        private boolean drops;
+        private boolean errorsOnly;
         private String notProbing = "the agent is starting";
 
         /** {@code thorough} means that a person asks, so that it is worth reading the kernel for details. */
@@ -163,14 +163,19 @@ public record NodeStatus(
             return thorough;
         }
 
-        /** Asks for the guard's drops. They are the only error that a status lacks unless it is thorough. */
-        public Builder withDrops() {
-            drops = true;
+        /** Asks for all errors, as a scrape does. The result has no peers, because those cost the most time. */
+        public Builder errorsOnly() {
+            errorsOnly = true;
             return this;
         }
 
+        /** The guard's drops are the only error that needs a read of the kernel. */
         public boolean wantsDrops() {
-            return thorough || drops;
+            return thorough || errorsOnly;
+        }
+
+        public boolean wantsPeers() {
+            return !errorsOnly;
         }
 
         public void readyIf(boolean condition) {
@@ -213,6 +218,9 @@ public record NodeStatus(
 
         /** Sets the measured paths, or says why there are none. */
         public void paths(List<PathStatus> all, String whyNone) {
+            if (errorsOnly) {
+                return;
+            }
             all.forEach(path -> paths.computeIfAbsent(path.peer(), any -> new ArrayList<>(1))
                     .add(path));
             notProbing = whyNone;
@@ -228,6 +236,7 @@ public record NodeStatus(
                 all.add(Code.STARTING.error("starting").advise("ask again in a few seconds"));
             }
             List<PeerStatus> peers = view.peers().stream()
+                    .filter(peer -> wantsPeers())
                     .map(peer -> new PeerStatus(
                             peer,
                             Optional.ofNullable(silent.get(peer.name())),

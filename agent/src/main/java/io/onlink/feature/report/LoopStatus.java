@@ -90,6 +90,9 @@ public final class LoopStatus implements Subsystem {
         for (Peer peer : now.view().peers()) {
             Optional.ofNullable(now.silent().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
         }
+        if (!to.wantsPeers()) {
+            return;
+        }
         for (Hop hop : hops) {
             to.route(hop.peer().name(), route(hop));
             if (!now.tunnelUp()) {
