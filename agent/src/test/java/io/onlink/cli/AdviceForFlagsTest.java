@@ -68,6 +68,7 @@ class AdviceForFlagsTest {
             --ip-forward=false | set ip-forward=true            | ip-forward=true
             --path-mtu=false | set path-mtu=true                | path-mtu=true
             --probe=false | set probe=true                      | probe=true
+            --access=count | set shared-rules=true              | shared-rules=true
             --direct=auto | set direct=off                      | direct=off
             --guard=tc | set guard=nftables                     | guard=nftables
             --guard=off | unset guard                           | guard=auto
