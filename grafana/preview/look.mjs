@@ -17,7 +17,7 @@ function cutTexts() {
   return panels.flatMap((panel) =>
     [...panel.querySelectorAll('h2, [role=grid], [role=gridcell], [role=columnheader]')]
       .filter((part) => part.scrollWidth > part.clientWidth + 1)
-      .map((part) => `"${part.textContent.slice(0, 60)}" is cut in the panel ${panel.querySelector('h2')?.textContent}`),
+      .map((part) => `"${part.textContent.slice(0, 60)}" is cut in ${panel.querySelector('h2')?.textContent}`),
   );
 }
 

@@ -1,4 +1,4 @@
-// Prints what one TCP connection costs both its ends together, in nanoseconds. With LAB_COUNT=1, those are instructions.
+// Prints what one TCP connection costs both its ends together, in nanoseconds. With LAB_COUNT=1, that is instructions.
 // The three numbers are the cost of a request with its response, the cost of 1,400 bytes of a stream, and the segments
 // that were sent again. The costs are medians.
 //

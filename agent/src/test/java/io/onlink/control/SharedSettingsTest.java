@@ -111,7 +111,7 @@ class SharedSettingsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             udp=always | udp=auto | to use the value of h2, run on h1: onlink set udp=auto
             http=node-ip:5115 | names=false | to use the value of h2, run on h1: onlink set http=127.0.0.1:5115
-            names=false | service-hosts=db@web-* | to use the value of h2, run on h1: onlink set 'service-hosts=db@web-*'
+            names=false | service-hosts=db@w* | to use the value of h2, run on h1: onlink set 'service-hosts=db@w*'
             encrypt=require | encrypt=prefer | to use the value of h2, run on h1: onlink set encrypt=prefer
             """)
     void fixGivesTheValueOfMostHosts(String odd, String usual, String fix) throws Exception {
@@ -121,8 +121,8 @@ class SharedSettingsTest {
     @Test
     void fixChoosesNoValueWithoutAMajority() throws Exception {
         assertThat(fixes(reported("udp=always"), reported("udp=auto"), reported("udp=off")))
-                .containsExactly(
-                        "no value of udp has a majority; choose one, and give it to 'onlink set' on the hosts that lack it");
+                .containsExactly("no value of udp has a majority; choose one,"
+                        + " and give it to 'onlink set' on the hosts that lack it");
     }
 
     /** The host that differs must not copy its rules to all others by accident, so the user chooses the source. */

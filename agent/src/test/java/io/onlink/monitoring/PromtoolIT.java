@@ -53,7 +53,7 @@ class PromtoolIT {
         }
     }
 
-    /** Two meshes of two agents each under Grafana's "All"; the second diverges for a while, then an agent cannot probe. */
+    /** Two meshes of two agents each under "All"; the second diverges for a while, then an agent cannot probe. */
     @Test
     void severalMeshesAreJudgedSeparately() throws IOException {
         StringBuilder test = begin("1m");
