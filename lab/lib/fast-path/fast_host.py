@@ -10,7 +10,19 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from fast_flows import Tcp, Udp, after_a_lease, checksum, drain, ip_packet, waiting
-from fast_lab import BOX_A, BOX_B, ROUTER, A, B, C, Place, claim, plain_cards, scenario, soon
+from fast_lab import (
+    BOX_A,
+    BOX_B,
+    ROUTER,
+    A,
+    B,
+    C,
+    Place,
+    claim,
+    plain_cards,
+    scenario,
+    soon,
+)
 from fast_lives import FOUR_DAYS, all_tracked
 
 MANUAL = Path(__file__).parents[3] / "docs/throughput.md"
