@@ -123,6 +123,12 @@ def received_in_one_run(is_on: bool) -> list[bytes]:
     )
 
 
+def describe(packet: bytes) -> str:
+    """Returns the packet's number, its protocol and the first 14 bytes after its IP header."""
+    after_header = packet[(packet[0] & 0xF) * 4 :]
+    return f"{int.from_bytes(packet[4:6], 'big')}/{packet[9]}/{after_header[:14].hex()}"
+
+
 def same_packets() -> None:
     A.nft(
         f"""table ip service {{ chain in {{ type nat hook prerouting priority -100
@@ -138,7 +144,7 @@ def same_packets() -> None:
     claim(
         "the containers get the same packets with the setting on and off",
         len(normal) > 1800 and fast == normal,
-        (len(fast), len(normal)),
+        (len(fast), len(normal), sorted(map(describe, set(fast) ^ set(normal)))[:10]),
     )
     scenario("restart a b")
 
