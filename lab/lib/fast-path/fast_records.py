@@ -75,13 +75,15 @@ def tickets(records: Records) -> None:
     ports = struct.pack("!HH", records.allowed.seen_as[1], records.allowed.port)
     packet = ip_packet((BOX_A.address, BOX_B.address), 17, ports + struct.pack("!HH100x", 108, 0), id=7, ttl=64)
 
-    def misleads(number: int, size: int = len(packet), identification: int = 7, sequence: int = 0) -> bool:
+    def misleads(
+        number: int, earlier: bytes = b"", size: int = len(packet), identification: int = 7, sequence: int = 0
+    ) -> bool:
         def write() -> None:
             until = time.monotonic_ns() + 10**10
             details = struct.pack("III", size, size, sequence) + struct.pack("!H2x", identification)
             ticket = struct.pack("3Q", until, records.generation, until) + records.dropped_key + details
-            # This lease has a wrong seal. It only says that the previous packet had the same result.
-            records.leases.put(records.dropped_key, records.allowed_lease)
+            # This lease has a wrong seal. It only says which result the previous packet had.
+            records.leases.put(records.dropped_key, earlier or records.allowed_lease)
             records.tickets.put(struct.pack("I", 1), ticket)
             sender.sendto(packet, (BOX_B.address, 0))
             records.allowed.server.recv(200)
@@ -94,11 +96,12 @@ def tickets(records: Records) -> None:
         return misled
 
     claim("the ticket of a packet with the same details gives a lease", misleads(FIRST_TICKET + 1))
+    claim("it gives none after a packet with another result", not misleads(FIRST_TICKET + 1, records.dropped_lease))
     claim("an ordinary class is no ticket", not misleads(1))
     for other in ({"size": 129}, {"identification": 8}, {"sequence": 1}):
         claim(
             f"the ticket of a packet with another {next(iter(other))} gives none",
-            not misleads(FIRST_TICKET + 1, **other),
+            not misleads(FIRST_TICKET + 1, b"", **other),
         )
 
 

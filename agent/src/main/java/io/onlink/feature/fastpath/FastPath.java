@@ -272,7 +272,7 @@ public final class FastPath implements Subsystem, Protection {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        if (to.isThorough() && parts != null) {
+        if (to.isThorough()) {
             OpenCgroups.find().ifPresent(to::problem);
         }
         problems.current().forEach(to::problem);

@@ -16,10 +16,11 @@ import java.util.function.Predicate;
  */
 final class OpenCgroups {
     private static final int CAP_SYS_ADMIN = 21;
+    private static final int CAP_BPF = 39;
 
     private OpenCgroups() {}
 
-    /** Returns a note if this process can open a cgroup of other processes. */
+    /** Returns a note if this process has that right, and can open a cgroup of other processes. */
     static Optional<Problem> find() {
         try {
             return find(lines("status"), lines("cgroup"), lines("mountinfo"), file -> Files.exists(Path.of(file)));
@@ -40,9 +41,7 @@ final class OpenCgroups {
     static Optional<Problem> find(
             List<String> status, List<String> cgroup, List<String> mountinfo, Predicate<String> exists) {
         // An agent with all rights of root gains nothing from a cgroup.
-        if (status.stream()
-                .anyMatch(line -> line.startsWith("CapEff:\t")
-                        && (Long.parseUnsignedLong(line.substring(8), 16) & (1L << CAP_SYS_ADMIN)) != 0)) {
+        if (!has(status, CAP_BPF) || has(status, CAP_SYS_ADMIN)) {
             return Optional.empty();
         }
         for (String mount : mountinfo) {
@@ -62,5 +61,11 @@ final class OpenCgroups {
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean has(List<String> status, int capability) {
+        return status.stream()
+                .anyMatch(line -> line.startsWith("CapEff:\t")
+                        && (Long.parseUnsignedLong(line.substring(8), 16) & (1L << capability)) != 0);
     }
 }
