@@ -4,7 +4,7 @@ import functools
 import socket
 import struct
 
-from fast_flows import PORTS, Tcp, Udp, after_a_lease, drain, ip_packet, waiting
+from fast_flows import PORTS, Flow, Tcp, Udp, after_a_lease, drain, ip_packet, waiting
 from fast_lab import (
     BOX_A,
     BOX_B,
@@ -109,9 +109,18 @@ def exceptions() -> None:
             tcp dport {proxied} ct state invalid,untracked synproxy mss 1400; }}; }}""")
     B.sysctl("netfilter/nf_conntrack_tcp_loose", 0)
     with_helper, with_proxy, plain = (Tcp(hosts=(B,), port=port) for port in (helped, proxied, next(PORTS)))
-    with with_helper.busy(lambda: with_helper.exchange(10)), with_proxy.busy(lambda: with_proxy.exchange(10)):
-        plain.fast()
-        Udp(hosts=(B,)).fast()
+
+    def becomes_fast_beside_them(other: Flow) -> bool:
+        """The flows take turns, because the tunnel's counters cannot tell their packets apart."""
+
+        def is_fast() -> bool:
+            with_helper.exchange(100)
+            with_proxy.exchange(100)
+            return max(other.normal_share()) < 0.5
+
+        return soon(is_fast)
+
+    claim("ordinary flows become fast", becomes_fast_beside_them(plain) and becomes_fast_beside_them(Udp(hosts=(B,))))
     claim("a connection with a helper takes the normal path", with_helper.is_normal())
     claim("so does one through SYNPROXY", with_proxy.is_normal())
     B.sysctl("netfilter/nf_conntrack_tcp_loose", 1)
