@@ -20,7 +20,7 @@ import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SilentMembers;
 import io.onlink.observe.metrics.Metric;

@@ -5,7 +5,7 @@ import io.onlink.base.http.Response;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystems;
+import io.onlink.extension.Subsystems;
 import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.workload.Workloads;

@@ -2,7 +2,7 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.cli.call.Streams;
+import io.onlink.command.call.Streams;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
 import io.onlink.base.config.Setting;
-import io.onlink.cli.call.Command;
+import io.onlink.command.call.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.onlink.cli;
 
 import static java.util.stream.Collectors.joining;
 
-import io.onlink.cli.call.Command;
+import io.onlink.command.call.Command;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.error.NoAnswerException;
-import io.onlink.cli.call.Command;
-import io.onlink.cli.call.Streams;
+import io.onlink.command.call.Command;
+import io.onlink.command.call.Streams;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

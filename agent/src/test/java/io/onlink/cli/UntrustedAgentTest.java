@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.Commands;
 import io.onlink.base.http.Json;
-import io.onlink.cli.call.Streams;
+import io.onlink.command.call.Streams;
 import io.onlink.cli.setup.OneAnswer;
 import io.onlink.feature.names.ServicesFile;
 import io.onlink.feature.workload.NetworkFiles;

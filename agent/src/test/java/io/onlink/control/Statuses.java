@@ -7,7 +7,7 @@ import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.report.LoopStatus;
 import io.onlink.observe.history.History;
 import java.time.InstantSource;

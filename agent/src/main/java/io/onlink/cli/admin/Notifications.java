@@ -2,10 +2,10 @@ package io.onlink.cli.admin;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Json;
-import io.onlink.cli.call.Invocation;
-import io.onlink.cli.call.Option;
-import io.onlink.cli.call.Options;
-import io.onlink.cli.system.HostFiles;
+import io.onlink.command.call.Invocation;
+import io.onlink.command.call.Option;
+import io.onlink.command.call.Options;
+import io.onlink.command.system.HostFiles;
 import io.onlink.core.status.Problem;
 import java.net.URI;
 import java.net.URISyntaxException;

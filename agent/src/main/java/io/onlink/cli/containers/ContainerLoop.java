@@ -5,7 +5,7 @@ import io.onlink.base.error.IoErrors;
 import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.thread.Job;
 import io.onlink.base.thread.Worker;
-import io.onlink.cli.system.HostFiles;
+import io.onlink.command.system.HostFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.onlink.cli.containers;
 
 import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.http.Tree;
-import io.onlink.cli.system.Programs;
+import io.onlink.command.system.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.onlink.cli.grant;
 
 import io.onlink.base.config.Config;
-import io.onlink.cli.client.AgentClient;
+import io.onlink.command.client.AgentClient;
 import io.onlink.core.mesh.NodeName;
 import java.util.Collection;
 import java.util.HashSet;

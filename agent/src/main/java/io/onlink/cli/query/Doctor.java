@@ -4,7 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Json;
-import io.onlink.cli.client.AgentClient;
+import io.onlink.command.client.AgentClient;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.HostChecks;

@@ -2,8 +2,8 @@ package io.onlink.cli.query;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
-import io.onlink.cli.system.HostFiles;
-import io.onlink.cli.system.Programs;
+import io.onlink.command.system.HostFiles;
+import io.onlink.command.system.Programs;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;

@@ -2,9 +2,9 @@ package io.onlink.cli.query;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
-import io.onlink.cli.client.AgentClient;
-import io.onlink.cli.system.ResolverService;
-import io.onlink.cli.system.Service;
+import io.onlink.command.client.AgentClient;
+import io.onlink.command.system.ResolverService;
+import io.onlink.command.system.Service;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.ResolverFiles;
 import java.io.IOException;

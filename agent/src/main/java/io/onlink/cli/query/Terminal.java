@@ -1,6 +1,6 @@
 package io.onlink.cli.query;
 
-import io.onlink.cli.system.Programs;
+import io.onlink.command.system.Programs;
 import io.onlink.control.StatusTable;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -2,7 +2,7 @@ package io.onlink.cli.query;
 
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.ServiceNames;
-import io.onlink.cli.client.AgentClient;
+import io.onlink.command.client.AgentClient;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.feature.names.DnsAnswer;
 import io.onlink.feature.names.ResolverFiles;

@@ -5,7 +5,7 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.cli.admin.Invitation;
-import io.onlink.cli.client.AgentClient;
+import io.onlink.command.client.AgentClient;
 import io.onlink.control.MeshWide;
 import io.onlink.core.status.Problem;
 import java.io.PrintStream;

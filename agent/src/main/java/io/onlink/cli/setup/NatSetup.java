@@ -7,7 +7,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.cli.system.HostSettings;
+import io.onlink.command.system.HostSettings;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.transport.NatProbe;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
-import io.onlink.cli.system.SettingsLock;
-import io.onlink.cli.system.Undo;
+import io.onlink.command.system.SettingsLock;
+import io.onlink.command.system.Undo;
 import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.io.PrintStream;

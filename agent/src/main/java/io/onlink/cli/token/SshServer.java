@@ -2,8 +2,8 @@ package io.onlink.cli.token;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
-import io.onlink.cli.system.HostFiles;
-import io.onlink.cli.system.Programs;
+import io.onlink.command.system.HostFiles;
+import io.onlink.command.system.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

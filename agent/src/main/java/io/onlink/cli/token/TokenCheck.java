@@ -3,7 +3,7 @@ package io.onlink.cli.token;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
-import io.onlink.cli.client.AgentClient;
+import io.onlink.command.client.AgentClient;
 import io.onlink.cli.grant.AuthorityDirectory;
 import io.onlink.cli.grant.GrantSession;
 import io.onlink.cli.grant.Granting;

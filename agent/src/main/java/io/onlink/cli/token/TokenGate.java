@@ -1,7 +1,7 @@
 package io.onlink.cli.token;
 
 import io.onlink.base.error.ExitException;
-import io.onlink.cli.call.Invocation;
+import io.onlink.command.call.Invocation;
 import java.time.Instant;
 import java.util.List;
 

@@ -18,7 +18,7 @@ import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.TableNames;

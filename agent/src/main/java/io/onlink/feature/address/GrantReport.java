@@ -12,7 +12,7 @@ import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.TestPackets;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.KernelException;

@@ -8,7 +8,7 @@ import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.model.Outer;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;

@@ -7,7 +7,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import java.util.function.BooleanSupplier;
 
 /** Waits for the module fou, which was missing at the start. The kernel does not load it on demand. */

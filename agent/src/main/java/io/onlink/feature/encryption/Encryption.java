@@ -21,7 +21,7 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PairStatus.Kind;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.encryption.ipsec.EphemeralKey;
 import io.onlink.feature.encryption.ipsec.EspReconciler;

@@ -13,7 +13,7 @@ import io.onlink.core.route.plan.SharedIpip;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.guard.rules.GuardCounts.Traffic;
 import io.onlink.linux.bpf.BpfFilters;

@@ -17,7 +17,7 @@ import io.onlink.core.route.plan.Plan;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.guard.rules.DroppedSource;
 import io.onlink.feature.guard.rules.Guard;
 import io.onlink.feature.guard.rules.GuardCounts;

@@ -11,7 +11,7 @@ import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.ChangeWatch;
 import io.onlink.linux.model.KernelException;
 import io.onlink.observe.history.History;

@@ -6,7 +6,7 @@ import io.onlink.core.loop.Trigger;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.NeighbourTable;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.workload.NetworkFiles;
 import io.onlink.feature.workload.RootRequest;
 import java.io.IOException;

@@ -25,7 +25,7 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.guard.rules.DroppedSource;
 import io.onlink.feature.guard.rules.GuardReadings;
 import io.onlink.feature.hostcheck.Forwarding;

@@ -13,7 +13,7 @@ import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.path.fallback.Relay;
 import io.onlink.linux.model.Device;
 import io.onlink.observe.history.History;

@@ -8,7 +8,7 @@ import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Link;
 import io.onlink.observe.history.History;

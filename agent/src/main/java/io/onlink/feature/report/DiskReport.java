@@ -2,7 +2,7 @@ package io.onlink.feature.report;
 
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 

@@ -14,7 +14,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.Via;
 import io.onlink.observe.history.History;

@@ -7,7 +7,7 @@ import io.onlink.base.config.Setting;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

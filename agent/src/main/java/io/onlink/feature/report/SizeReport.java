@@ -3,7 +3,7 @@ package io.onlink.feature.report;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

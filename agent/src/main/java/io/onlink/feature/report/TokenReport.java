@@ -4,7 +4,7 @@ import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Report;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;

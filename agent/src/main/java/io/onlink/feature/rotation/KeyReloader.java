@@ -14,7 +14,7 @@ import io.onlink.core.state.StoredKeys;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.rotation.protocol.KeyStore;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;

@@ -13,7 +13,7 @@ import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.rotation.protocol.Coordinator;
 import io.onlink.feature.rotation.protocol.Forgettings;
 import io.onlink.feature.rotation.protocol.Hosts;

@@ -11,7 +11,7 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.workload.Network;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;

@@ -20,7 +20,7 @@ import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Failure;

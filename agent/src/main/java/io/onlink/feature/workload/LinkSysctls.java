@@ -3,6 +3,7 @@ package io.onlink.feature.workload;
 import io.onlink.base.inet.Family;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.original.Notes;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.Ipv6Forwarding;
 import io.onlink.linux.rtnetlink.ProcFiles;

@@ -6,6 +6,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.original.Notes;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.nft.NftTable;

@@ -5,7 +5,7 @@ import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;

@@ -1,7 +1,7 @@
 package io.onlink.host.preflight;
 
 import io.onlink.base.inet.Ipv4;
-import io.onlink.host.restore.OriginalState;
+import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Links;

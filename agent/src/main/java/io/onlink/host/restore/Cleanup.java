@@ -8,6 +8,8 @@ import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.DevicePlan;
 import io.onlink.core.route.plan.LinkPlan;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.original.OriginalState;
+import io.onlink.extension.original.RecordingKernel;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.encryption.xfrm.Xfrm;
 import io.onlink.feature.fastpath.FastPath;

@@ -11,7 +11,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.cli.client.LiveStatus;
+import io.onlink.command.client.LiveStatus;
 import io.onlink.control.StatusJson;
 import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Advertisement;

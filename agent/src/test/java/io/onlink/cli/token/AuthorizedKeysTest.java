@@ -3,7 +3,7 @@ package io.onlink.cli.token;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.cli.system.Programs;
+import io.onlink.command.system.Programs;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
-import io.onlink.cli.system.Programs;
+import io.onlink.command.system.Programs;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.report.TokenSummary;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.onlink.cli.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.onlink.cli.system.Programs;
+import io.onlink.command.system.Programs;
 import io.onlink.feature.report.TokenSummary;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.onlink.control.Statuses;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StoredKeys;
-import io.onlink.feature.Subsystem;
+import io.onlink.extension.Subsystem;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Scrapes;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.feature.workload.NetworkSetup.Stage;
 import io.onlink.host.restore.Cleanup;
-import io.onlink.host.restore.OriginalState;
+import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.Ipv6Forwarding;
 import io.onlink.linux.rtnetlink.LinuxKernel;

@@ -16,7 +16,7 @@ import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.TunnelSettings;
-import io.onlink.host.restore.OriginalState;
+import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;

@@ -4,7 +4,7 @@ import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.FreshHost;
-import io.onlink.host.restore.OriginalState;
+import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.Namespace;
 import java.nio.file.Path;
 import java.util.List;

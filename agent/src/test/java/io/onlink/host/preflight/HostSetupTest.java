@@ -17,7 +17,7 @@ import io.onlink.core.route.plan.LinkPlan;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.StateDirectory;
-import io.onlink.host.restore.OriginalState;
+import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;

@@ -3,6 +3,7 @@ package io.onlink.host.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.released.Recorded;
 import java.io.IOException;

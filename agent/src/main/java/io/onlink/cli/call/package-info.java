@@ -1,5 +1,0 @@
-/** One run of a command: its options and its streams. */
-@NullMarked
-package io.onlink.cli.call;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,33 @@
+package io.onlink.command.call;
+
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.error.ExitException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A command, as parser and help know it.
+ *
+ * @param group its heading in the list of commands
+ * @param help the first line is the summary; lines that start with {@code $} are examples
+ */
+public record Command(
+        String name, String group, List<Option> options, Action action, List<Command> subcommands, String help) {
+    /** Does the work of a command and returns its exit status. */
+    public interface Action {
+        int run(Invocation call) throws ConfigException, ExitException;
+    }
+
+    public Command(String name, String group, List<Option> options, Action action, String help) {
+        this(name, group, options, action, List.of(), help);
+    }
+
+    /** A command that only holds others. */
+    public Command(String name, String group, List<Command> subcommands, String help) {
+        this(name, group, List.of(), call -> ExitException.USAGE, subcommands, help);
+    }
+
+    public Optional<Command> subcommand(String word) {
+        return subcommands.stream().filter(one -> one.name.equals(word)).findFirst();
+    }
+}

@@ -1,0 +1,491 @@
+package io.onlink.command.client;
+
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.base.error.Privileges;
+import io.onlink.base.http.Tree;
+import io.onlink.base.inet.Ip;
+import io.onlink.command.client.ControlClient.Reply;
+import io.onlink.command.system.RunMode;
+import io.onlink.base.http.UserPages;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.status.Problem;
+import io.onlink.core.status.Progress;
+import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.services.Listing;
+import io.onlink.feature.workload.ContainerRuntime;
+import io.onlink.feature.workload.Network;
+import io.onlink.feature.workload.NetworkFiles;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Everything that a command can ask the running agent. No other class of the commands knows the agent's pages.
+ *
+ * <p>The agent faces the network and runs in a sandbox, but most commands run as root. So this class does not trust an answer. It
+ * returns either parsed values, or a {@link Printout} that is only for the user to read. docs/internals/trust.md lists the checks.
+ *
+ * <p>A method that declares {@link ExitException} throws it if the agent is missing, refuses, or gives an invalid answer. The other
+ * methods return an empty result then. An upgrade replaces the commands before the agent, so a page may be missing.
+ */
+public final class AgentClient {
+    // Status codes of RFC 9110 section 15.
+    private static final int OK = 200;
+    private static final int ACCEPTED = 202;
+    private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 409;
+    private static final int UNAVAILABLE = 503;
+    private static final int GATEWAY_TIMEOUT = 504;
+
+    private final AgentLocation agent;
+    private final Supplier<String> advice;
+
+    /** Whether the agent hears another member of the mesh. */
+    public enum Contact {
+        CONNECTED,
+        OUT,
+        UNKNOWN
+    }
+
+    /** The result of one round of {@code onlink ping}. */
+    public record Ping(boolean answered, Printout lines) {}
+
+    /** {@code advice} ends the error message if no agent runs. */
+    public AgentClient(AgentLocation agent, Supplier<String> advice) {
+        this.agent = agent;
+        this.advice = advice;
+    }
+
+    public static AgentClient at(AgentLocation agent) {
+        return new AgentClient(agent, () -> "see 'onlink status'");
+    }
+
+    public AgentLocation location() {
+        return agent;
+    }
+
+    public boolean isRunning() {
+        return tryAsk("GET", "/livez").isPresent();
+    }
+
+    /** The status of that host, or else of this host. */
+    public Printout status(Optional<String> host, Printout.Style style) throws ExitException {
+        return page("/v1/status" + style.ending + host.map(name -> "/" + name).orElse(""));
+    }
+
+    public Printout table(int columns) throws ExitException {
+        return page("/v1/table/" + columns, "/v1/status.tty", "/v1/status");
+    }
+
+    public Printout tableWithRates(int columns) throws ExitException {
+        return page("/v1/watch/" + columns);
+    }
+
+    /** Whether that host, or else this host, has no problem. */
+    public boolean isHealthy(Optional<String> host) throws ExitException {
+        return (host.isPresent() ? get("/v1/check/" + host.get()) : get("/v1/check", "/readyz")).status() == OK;
+    }
+
+    public Printout members(Printout.Style style) throws ExitException {
+        return page("/v1/members" + style.ending);
+    }
+
+    public Printout history(Printout.Style style) throws ExitException {
+        return page("/v1/history" + style.ending);
+    }
+
+    /** The paths from this host to that peer, or else to all peers. */
+    public Printout paths(Optional<String> peer, Printout.Style style) throws ExitException {
+        String to = peer.map(name -> "/to/" + name).orElse("");
+        String path = "/v1/paths" + style.ending + to;
+        return style == Printout.Style.TERMINAL ? page(path, "/v1/paths" + to) : page(path);
+    }
+
+    public Printout allPaths(Printout.Style style) throws ExitException {
+        return page("/v1/paths" + style.ending + "/all");
+    }
+
+    /** Throws {@link IllegalArgumentException} if the word is neither an address nor a name. */
+    public Printout explain(String word, Printout.Style style) throws ExitException {
+        return page("/v1/explain" + style.ending + "/"
+                + (word.isEmpty() || Ip.isMeant(word) ? Ip.parse(word) : new NodeName(word)));
+    }
+
+    public Printout explainAccess(String target, String from, Printout.Style style) throws ExitException {
+        return page("/v1/access" + style.ending + "/" + URLEncoder.encode(target + " " + from, StandardCharsets.UTF_8));
+    }
+
+    public Ping ping(String peer) throws ExitException {
+        Reply reply = get("/v1/ping/" + peer);
+        boolean answered = reply.status() != GATEWAY_TIMEOUT;
+        return new Ping(answered, new Printout(answered ? accepted(reply) : reply.body()));
+    }
+
+    /** The address of that host in the mesh, or else of this host. */
+    public Ip address(Optional<String> host) throws ExitException {
+        return parse(accepted(get("/v1/ip/" + host.orElse(""))).strip(), Ip::parse);
+    }
+
+    public Printout services(Printout.Style style) throws ExitException {
+        return page("/v1/services" + style.ending);
+    }
+
+    /** Whether a running agent knows a host by this word. */
+    public boolean knowsHost(String word) {
+        return word.matches("[\\w.-]{1,63}")
+                && tryGet("/v1/ip/" + word, page -> page).isPresent();
+    }
+
+    /** The first address of each instance to which the name of a service leads. This host's instances come first. */
+    public List<Ip> instances(String service) {
+        return tryGet(
+                        "/v1/services.json",
+                        page -> Tree.parse(page.getBytes(StandardCharsets.UTF_8)).list("services").stream()
+                                .filter(one -> one.text("name").equals(service))
+                                .flatMap(one -> one.list("instances").stream())
+                                .filter(one -> one.text("state").equals(Listing.State.OK.label()))
+                                .flatMap(one -> one.list("addresses").stream().limit(1))
+                                .map(address -> Ip.parse(String.valueOf(address.value())))
+                                .toList())
+                .orElse(List.of());
+    }
+
+    /** Returns the instances, name servers and drained services that the agent knows. */
+    public ServiceFacts serviceFacts() throws ExitException {
+        String services = accepted(get("/v1/services.json"));
+        return parse(accepted(get("/v1/drain.json")), page -> ServiceFacts.parse(page, services));
+    }
+
+    /** Takes this host's instances of a service out of DNS, or puts them back. The empty name stands for all. */
+    public void setDrained(String service, boolean drained) throws ExitException {
+        var unused = post((drained ? "/v1/drain/" : "/v1/undrain/") + service);
+    }
+
+    /** Takes all instances of this host out of DNS until the agent starts again. */
+    public void drainUntilRestart() throws ExitException {
+        var unused = post("/v1/withdraw");
+    }
+
+    /** Tells a running agent that {@code onlink-containers} has written its files. */
+    public void instancesHaveChanged() {
+        var unused = tryAsk("POST", "/v1/instances");
+    }
+
+    /** Whether some host offers a service of this name. */
+    public boolean knowsService(String name) {
+        return tryGet(
+                        "/v1/services.json",
+                        page -> Tree.parse(page.getBytes(StandardCharsets.UTF_8)).list("services").stream()
+                                .anyMatch(one -> one.text("name").equals(name)))
+                .orElse(false);
+    }
+
+    public List<Problem> problems() {
+        return problemsIfRunning().orElse(List.of());
+    }
+
+    public Optional<List<Problem>> problemsIfRunning() {
+        return tryGet(
+                "/v1/problems",
+                page -> page.lines()
+                        .flatMap(line -> Problem.decode(line).stream())
+                        .toList());
+    }
+
+    /** Empty while no agent answers. */
+    public Optional<Progress> progress() throws ExitException {
+        Optional<Reply> reply = tryAsk("GET", "/v1/progress");
+        return reply.isEmpty()
+                ? Optional.empty()
+                : Optional.of(parse(reply.get().body(), Progress::decode)
+                        .orElseThrow(() -> ExitException.unavailable(refusal(reply.get()))));
+    }
+
+    public Contact contact() {
+        int status = tryAsk("GET", "/v1/connected").map(Reply::status).orElse(UNAVAILABLE);
+        return status == CONFLICT ? Contact.OUT : status == UNAVAILABLE ? Contact.UNKNOWN : Contact.CONNECTED;
+    }
+
+    public LiveStatus liveStatus() {
+        return tryGet(
+                        "/v1/status.json",
+                        status -> LiveStatus.parse(
+                                status, tryGet("/v1/paths.json", paths -> paths).orElse("")))
+                .orElse(LiveStatus.NONE);
+    }
+
+    public List<NodeName> encryptedPeers() {
+        return tryGet("/v1/encrypted", page -> page.lines().map(NodeName::new).toList())
+                .orElse(List.of());
+    }
+
+    /** Why {@code encrypt: require} is not safe yet, as one line for people; empty if it is safe. */
+    public Optional<String> objectionToRequire() {
+        return tryAsk("GET", "/v1/require")
+                .or(() -> Optional.of(
+                        new Reply(UNAVAILABLE, "only a running agent knows whether all hosts encrypt; start it first")))
+                .filter(reply -> reply.status() != OK)
+                .map(reply -> Problem.printable(reply.body().strip()));
+    }
+
+    public Optional<List<Answers.OtherHost>> otherHosts() {
+        return tryGet(
+                "/v1/rollout",
+                page -> page.lines().map(Answers.OtherHost::parse).toList());
+    }
+
+    /** For the key of each mesh-wide setting, the values that some other members have reported. */
+    public Map<String, List<String>> settingsOfMembers() {
+        return tryGet("/v1/shared", page -> Answers.byKey(page.lines())).orElse(Map.of());
+    }
+
+    public Printout settingsAsText() throws ExitException {
+        return page("/v1/settings");
+    }
+
+    /** Empty if no agent runs. */
+    public Optional<Answers.Settings> settings() throws ExitException {
+        try {
+            return Optional.of(parse(required(send("GET", "/v1/settings")), Answers.Settings::parse));
+        } catch (IOException e) {
+            if (e instanceof ConnectException || Files.notExists(agent.socket())) {
+                return Optional.empty();
+            }
+            throw noAnswer(e);
+        }
+    }
+
+    public Answers.Offer offer() throws ExitException {
+        String mesh = required(get("/v1/mesh"));
+        // An agent of 0.2.0 lacks the second page, and has no keys in its state directory.
+        Reply more = get("/v1/invite");
+        return parse(mesh, page -> Answers.Offer.parse(page, more.status() == OK ? more.body() : "", agent.stateDir()));
+    }
+
+    public Answers.Targets targets() throws ExitException {
+        return parse(accepted(get("/v1/monitoring")), Answers.Targets::parse);
+    }
+
+    /** The network of the workloads. It fails if the agent objects to this runtime. The script in the agent's answer is ignored. */
+    public Network network(ContainerRuntime runtime) throws ExitException {
+        var unused = accepted(get("/v1/network/" + runtime.label()));
+        return network();
+    }
+
+    /** The network of the workloads, from the agent's settings and its file {@code subnet.env}. */
+    public Network network() throws ExitException {
+        try {
+            Config config = parse(accepted(get("/v1/settings")), Answers.Settings::parse)
+                    .config(Path.of("/dev/null"));
+            return parse(
+                    new NetworkFiles(agent.runDir(), agent.stateDir()).readEnvironment(),
+                    text -> Network.ofEnvironment(config, text));
+        } catch (ConfigException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw invalid("subnet.env: " + IoErrors.text(e));
+        }
+    }
+
+    /** The lines for {@code /etc/hosts}. {@code HostsFile.write} leaves out all lines of another form. */
+    public List<String> names() throws ExitException {
+        return accepted(get("/v1/names")).lines().toList();
+    }
+
+    /** Empty if the agent has not computed the files. */
+    public Optional<ResolverFiles> resolverFiles() throws ExitException {
+        Reply reply = get("/v1/dns");
+        return reply.status() == OK ? Optional.of(parse(reply.body(), ResolverFiles::parse)) : Optional.empty();
+    }
+
+    public Printout leave() throws ExitException {
+        return post("/v1/leave");
+    }
+
+    /** What the agent has answered, even if it has refused. */
+    public Optional<Printout> leaveIfRunning() {
+        return tryAsk("POST", "/v1/leave").map(reply -> new Printout(reply.body()));
+    }
+
+    public Printout renumber() throws ExitException {
+        return post("/v1/renumber");
+    }
+
+    public Printout rekey() throws ExitException {
+        return post("/v1/rekey");
+    }
+
+    /** Lets the agent start again with its present files. Routes stay, also with {@code on-stop: leave}. Returns false if none runs. */
+    public boolean restart() {
+        boolean runs = isRunning();
+        if (runs) {
+            // The run may end before its answer.
+            var unused = tryAsk("POST", "/v1/restart");
+        }
+        return runs;
+    }
+
+    /** Starts a job, and returns its identifier. */
+    public UUID start(KeyJob job) throws ExitException {
+        return parse(ofJob(ask("POST", "/v1/keys/" + job.words())).strip(), UUID::fromString);
+    }
+
+    /** What a job has reported after its first {@code lines} lines. */
+    public KeyJob.News news(KeyJob job, UUID id, int lines) throws ExitException {
+        Reply reply = get("/v1/job/" + id + "/" + lines);
+        return parse(ofJob(reply), page -> job.news(page, reply.status() == OK));
+    }
+
+    private static String ofJob(Reply reply) throws ExitException {
+        if (reply.status() != OK && reply.status() != ACCEPTED) {
+            throw new ExitException(1, refusal(reply));
+        }
+        return reply.body();
+    }
+
+    private static String required(Reply reply) throws ExitException {
+        if (reply.status() != OK) {
+            throw ExitException.unavailable(refusal(reply));
+        }
+        return reply.body();
+    }
+
+    /** The body of a successful answer. With {@link #ACCEPTED}, the agent has done only a part, and names the rest. */
+    private static String accepted(Reply reply) throws ExitException {
+        return switch (reply.status()) {
+            case OK -> reply.body();
+            case BAD_REQUEST -> throw ExitException.config(refusal(reply));
+            case ACCEPTED, GATEWAY_TIMEOUT -> throw ExitException.unavailable(refusal(reply));
+            default -> throw new ExitException(1, refusal(reply));
+        };
+    }
+
+    private static String refusal(Reply reply) {
+        return reply.status() == NOT_FOUND
+                ? "the running agent is older than this command; "
+                        + RunMode.of(System.getenv()).restart()
+                : reply.body().stripTrailing();
+    }
+
+    private <T> T parse(String body, Function<String, T> parser) throws ExitException {
+        try {
+            return parser.apply(body);
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ExitException invalid(String cause) {
+        return ExitException.unavailable("the agent at " + agent.runDir() + " has supplied invalid data: "
+                + Problem.printable(cause) + "; restart the agent, and try again");
+    }
+
+    private <T> Optional<T> tryGet(String page, Function<String, T> parser) {
+        try {
+            return tryAsk("GET", page)
+                    .filter(reply -> reply.status() == OK)
+                    .map(Reply::body)
+                    .map(parser);
+        } catch (IllegalArgumentException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    private Printout page(String page, String... ofOlderAgents) throws ExitException {
+        return new Printout(accepted(get(page, ofOlderAgents)));
+    }
+
+    private Printout post(String page) throws ExitException {
+        return new Printout(accepted(ask("POST", page)));
+    }
+
+    private Reply get(String page, String... ofOlderAgents) throws ExitException {
+        Reply reply = ask("GET", page);
+        for (String older : ofOlderAgents) {
+            reply = reply.status() == NOT_FOUND ? ask("GET", older) : reply;
+        }
+        return reply;
+    }
+
+    private Optional<Reply> tryAsk(String method, String page) {
+        try {
+            return Optional.of(isForUsers(page) ? askAsUser(page) : send(method, page));
+        } catch (IOException | ExitException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Reply send(String method, String page) throws IOException {
+        return new ControlClient(agent.socket()).request(method, page);
+    }
+
+    private Reply ask(String method, String page) throws ExitException {
+        try {
+            return send(method, page);
+        } catch (IOException e) {
+            if (isForUsers(page)) {
+                return askAsUser(page);
+            }
+            throw noAnswer(e);
+        }
+    }
+
+    /** Returns whether this user may not use the control socket, but can get the page from the socket for users. */
+    private boolean isForUsers(String page) {
+        try {
+            agent.socket().getFileSystem().provider().checkAccess(agent.socket(), AccessMode.WRITE);
+            return false;
+        } catch (IOException e) {
+            return e instanceof AccessDeniedException && UserPages.has(page);
+        }
+    }
+
+    private Reply askAsUser(String page) throws ExitException {
+        Path socket = agent.usersSocket();
+        try {
+            return new ControlClient(socket).request("GET", page);
+        } catch (IOException e) {
+            if (Files.isWritable(socket) && !(e instanceof ConnectException)) {
+                throw ExitException.unavailable("the agent at " + agent.runDir() + " does not answer: " + e.getMessage()
+                        + "; other users may keep it busy, so try again as root");
+            }
+            throw ExitException.unavailable("no agent serves ordinary users at " + agent.runDir()
+                    + "; it may be stopped. To see why, run this command as root");
+        }
+    }
+
+    private ExitException noAnswer(IOException failure) {
+        Path socket = agent.socket();
+        boolean missing = failure instanceof ConnectException;
+        try {
+            socket.getFileSystem().provider().checkAccess(socket, AccessMode.WRITE);
+        } catch (AccessDeniedException e) {
+            return new ExitException(
+                    ExitException.NO_PERMISSION, Privileges.read().fileDenied());
+        } catch (IOException e) {
+            missing = true;
+        }
+        if (!missing) {
+            return ExitException.unavailable(
+                    "the agent at " + agent.runDir() + " does not answer: " + failure.getMessage() + "; see its log");
+        }
+
+        return ExitException.unavailable("no agent is running at " + agent.runDir() + "; " + advice.get());
+    }
+}

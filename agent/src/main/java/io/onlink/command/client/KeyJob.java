@@ -1,0 +1,121 @@
+package io.onlink.command.client;
+
+import io.onlink.base.error.ExitException;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.Removal;
+import io.onlink.feature.rotation.protocol.Transcript;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A job for the agent that concerns the mesh key or the members. A change takes two jobs. The first job ends with a statement of what
+ * would change, and the second job gets the authority's signature of that statement.
+ *
+ * @param words the request, as {@code KeysApi} describes it
+ * @param statement the pattern of the statement. The agent must not get a signature for another order than the user has given
+ */
+public record KeyJob(String words, String statement) {
+    private static final String ROTATION = "rotate .+|" + Transcript.HOSTS_ARE_GONE;
+
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    /** A job of the agent has ended with this result. It may have a statement of what is to happen next. */
+    public record Result(UUID id, Optional<String> statement, String error) {
+        public Result orThrow() throws ExitException {
+            if (!error.isEmpty()) {
+                throw new ExitException(1, error);
+            }
+            return this;
+        }
+    }
+
+    /** A part of a job's report, which has had this number of lines. */
+    public record News(
+            int lines, List<String> output, List<String> errors, Optional<String> statement, boolean ended) {}
+
+    public static KeyJob list(boolean json) {
+        return new KeyJob("list/" + (json ? "json" : "text"), "");
+    }
+
+    public static KeyJob planRotation(boolean force, boolean signs) {
+        return new KeyJob((force ? "plan/force" : "plan/rotate") + signing(signs), ROTATION);
+    }
+
+    public static KeyJob rotate(UUID plan, String approval) {
+        return new KeyJob("rotate/" + plan + "/" + approval, "");
+    }
+
+    public static KeyJob planRemoval(NodeName host, boolean signs) {
+        return new KeyJob("describe/" + host + signing(signs), "remove " + Pattern.quote(host.text()) + " .+");
+    }
+
+    /** Unless the key is kept, this job also plans the rotation. */
+    public static KeyJob remove(NodeName host, boolean keepKey, boolean force, String approval) {
+        return new KeyJob(
+                "remove/" + host + (keepKey ? "/keep/" : force ? "/force/" : "/rotate/") + approval,
+                keepKey ? "" : ROTATION);
+    }
+
+    /** An agent of 0.5.0 lacks this job. */
+    public static KeyJob revoke(Removal removal) {
+        return new KeyJob("revoke/" + removal.toString().replace(' ', '/'), "");
+    }
+
+    /** Without names, the job lists all hosts that are gone. An agent up to 0.7.0 lacks the job with names. */
+    public static KeyJob planForgetting(List<NodeName> hosts, boolean signs) {
+        if (hosts.isEmpty()) {
+            return new KeyJob("gone" + signing(signs), "forget .+");
+        }
+        String named = hosts.stream().map(host -> Pattern.quote(host.text())).collect(Collectors.joining("|"));
+        return new KeyJob(
+                "gone/" + hosts.stream().map(NodeName::text).collect(Collectors.joining(",")) + signing(signs),
+                "forget [0-9]+ (?:(?:" + named + ")(?:,|$))++");
+    }
+
+    public static KeyJob forget(UUID plan, String approval) {
+        return new KeyJob("forget/" + plan + "/" + approval, "");
+    }
+
+    /** Starts this job, and passes each line of its output on until the job ends. */
+    public Result run(AgentClient agent, Consumer<String> output) throws ExitException {
+        UUID id = agent.start(this);
+        List<String> errors = new ArrayList<>();
+        Optional<String> proposed = Optional.empty();
+        for (int position = 0; ; LockSupport.parkNanos(POLL.toNanos())) {
+            News news = agent.news(this, id, position);
+            position += news.lines;
+            errors.addAll(news.errors);
+            proposed = proposed.or(news::statement);
+            news.output.forEach(output);
+            if (news.ended) {
+                return new Result(id, proposed, String.join("\n", errors));
+            }
+        }
+    }
+
+    private static String signing(boolean signs) {
+        return "/" + (signs ? "signed" : KnownNode.NONE);
+    }
+
+    News news(String page, boolean ended) {
+        return new News(
+                (int) page.lines().count(),
+                lines(page, Transcript.OUTPUT).toList(),
+                lines(page, Transcript.ERROR).toList(),
+                lines(page, Transcript.STATEMENT).findFirst().map(text -> Answers.checked(text, statement)),
+                ended);
+    }
+
+    private static Stream<String> lines(String page, char kind) {
+        return page.lines().filter(line -> line.indexOf(kind) == 0).map(line -> line.substring(1));
+    }
+}

@@ -1,0 +1,137 @@
+package io.onlink.command.system;
+
+import io.onlink.base.error.ExitException;
+import io.onlink.base.http.Tree;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.workload.ContainerRuntime;
+import io.onlink.feature.workload.Network;
+import io.onlink.linux.rtnetlink.ProcFiles;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Asks Docker and Podman which running containers depend on Onlink. Commands name them before they take the network or the name server away. */
+public final class Containers {
+    private static final Path DOCKER_SETTINGS = Path.of("/etc/docker/daemon.json");
+    private static final String FORMAT =
+            "container {{.Name}} {{.State.Pid}} {{with index .NetworkSettings.Networks \"onlink\"}}{{or .Gateway .IPv6Gateway}}{{end}} {{json .HostConfig}}";
+
+    /** {@code gateway} is that of the network onlink, or empty outside it. */
+    private record Running(String name, String pid, String gateway, boolean usesResolver) {}
+
+    private Containers() {}
+
+    private static List<Running> running() {
+        return Stream.concat(
+                        DockerNetwork.runs() ? running("docker") : Stream.empty(),
+                        Files.exists(PodmanNetwork.RUN_DIR) ? running("podman") : Stream.empty())
+                .toList();
+    }
+
+    private static Stream<Running> running(String runtime) {
+        Stream<String> ids =
+                Programs.run(runtime, "ps", "-q").output().lines().filter(line -> line.matches("[0-9a-f]+"));
+        return Programs.run(Stream.concat(Stream.of(runtime, "container", "inspect", "-f", FORMAT), ids)
+                        .toArray(String[]::new))
+                .output()
+                .lines()
+                .map(line -> line.split(" ", 5))
+                .filter(words -> words.length == 5 && words[0].equals("container"))
+                .map(words -> new Running(words[1].replace("/", ""), words[2], words[3], hasResolver(words[4], "Dns")));
+    }
+
+    private static boolean hasResolver(String json, String field) {
+        return Tree.parse(json.getBytes(StandardCharsets.UTF_8))
+                .list(field)
+                .contains(new Tree(Network.RESOLVER.toString()));
+    }
+
+    /** Why the network {@code onlink} cannot go now, and what to do; empty if it can. */
+    public static List<String> needNetwork() {
+        return named(one -> !one.gateway.isEmpty())
+                .map(names -> "these containers would lose their network: " + names
+                        + "; remove them, or take the network onlink from them")
+                .toList();
+    }
+
+    /** The same for the name server. Podman's containers need it only if they name it themselves. */
+    public static List<String> needResolver() throws ExitException {
+        List<String> reasons = new ArrayList<>();
+        if (ResolverFiles.exist()) {
+            named(Running::usesResolver)
+                    .forEach(names -> reasons.add("these containers would lose their name server: " + names
+                            + "; create them again without " + Network.RESOLVER));
+            if (Files.exists(DOCKER_SETTINGS) && hasResolver(HostFiles.read(DOCKER_SETTINGS), "dns")) {
+                reasons.add("Docker's containers would lose their name server; delete " + Network.RESOLVER + " from "
+                        + DOCKER_SETTINGS + ", and restart Docker and its containers");
+            }
+        }
+        return reasons;
+    }
+
+    /** Returns a note if Docker's containers in the network onlink do not ask dnsmasq. Call it with the setting dns. */
+    public static Optional<Problem> missingResolver() throws ExitException {
+        if (!DockerNetwork.runs() || !Runtimes.isConnected(ContainerRuntime.DOCKER)) {
+            return Optional.empty();
+        }
+        String settings = Files.exists(DOCKER_SETTINGS) ? HostFiles.read(DOCKER_SETTINGS) : "";
+        Path file = Path.of("/etc/resolv.conf");
+        // Docker uses the host's name servers only if its own settings have none.
+        boolean throughHost = Tree.parse(settings.getBytes(StandardCharsets.UTF_8))
+                        .list("dns")
+                        .isEmpty()
+                && Files.exists(file)
+                && HostFiles.read(file)
+                        .lines()
+                        .anyMatch(line -> line.matches("nameserver\\s+(127\\.0\\.0\\.5[34]|169\\.254\\.114\\.53)\\s*"));
+        if (throughHost || hasResolver(settings, "dns")) {
+            return Optional.empty();
+        }
+        List<Running> attached =
+                running("docker").filter(one -> !one.gateway.isEmpty()).toList();
+        if (!attached.isEmpty() && attached.stream().allMatch(Running::usesResolver)) {
+            return Optional.empty();
+        }
+        return Optional.of(Code.DNS
+                .note("Docker's containers cannot resolve the names of the mesh, unless they are given --dns "
+                        + Network.RESOLVER)
+                .advise("add \"dns\": [\"" + Network.RESOLVER + "\"] to " + DOCKER_SETTINGS
+                        + ", and restart Docker and its containers"));
+    }
+
+    /** A container in two networks answers through its default route. Strict reverse path filtering (RFC 3704 section 2.2) forbids that. */
+    public static Optional<Problem> strictFilter() {
+        if (Math.max(
+                        ProcFiles.read("conf/all/rp_filter").orElse(0),
+                        ProcFiles.read("conf/default/rp_filter").orElse(0))
+                != 1) {
+            return Optional.empty();
+        }
+        return named(one -> one.gateway.contains(".")
+                        && Programs.run("nsenter", "-n", "-t", one.pid, "ip", "-4", "route", "show", "default")
+                                .output()
+                                .matches("default via (?!" + Pattern.quote(one.gateway + " ") + ").*"))
+                .findFirst()
+                .map(names -> Code.WORKLOAD
+                        .note(
+                                "rp_filter is strict, so other hosts cannot reach containers whose default route is in another network: "
+                                        + names)
+                        .run(
+                                "restart them after this command, and keep its value in /etc/sysctl.d",
+                                "sysctl -w net.ipv4.conf.all.rp_filter=2"));
+    }
+
+    private static Stream<String> named(Predicate<Running> which) {
+        List<String> names =
+                running().stream().filter(which).map(Running::name).sorted().toList();
+        return names.isEmpty() ? Stream.empty() : Stream.of(Problem.some(names));
+    }
+}

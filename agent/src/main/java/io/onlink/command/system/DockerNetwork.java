@@ -1,0 +1,85 @@
+package io.onlink.command.system;
+
+import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Family;
+import io.onlink.feature.workload.DockerScript;
+import io.onlink.feature.workload.Network;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The network {@code onlink} in this host's Docker. Docker cannot change a network, so an update deletes it and creates it again. */
+final class DockerNetwork {
+    static final Path SOCKET = Path.of("/run/docker.sock");
+    static final String HOST = "unix:///run/docker.sock";
+
+    private static final String CREATE = "create Docker's network";
+
+    private DockerNetwork() {}
+
+    /** Through docker.socket, a question would start a Docker that was stopped on purpose. */
+    static boolean runs() {
+        return Files.exists(SOCKET)
+                && !Files.isSymbolicLink(SOCKET)
+                && (run("systemctl -q is-active docker.service").succeeded()
+                        || !run("systemctl -q is-active docker.socket").succeeded());
+    }
+
+    /** What this template of Docker prints for the network; empty if there is no network. */
+    static Optional<String> inspect(String template) {
+        return Optional.of(Programs.run("docker", "network", "inspect", "--format", template, Network.NAME))
+                .filter(Programs.Result::succeeded)
+                .map(DockerNetwork::lastLine);
+    }
+
+    /** Docker prints its warnings first. */
+    private static String lastLine(Programs.Result result) {
+        return result.output().substring(result.output().lastIndexOf('\n') + 1);
+    }
+
+    /** Creates or updates the network, and returns what to tell the user. */
+    static String connect(Network network) throws ExitException {
+        Programs.Result version = Programs.run("docker", "version", "--format", "{{.Server.Version}}");
+        version.orThrow(CREATE);
+        boolean before28 = lastLine(version).matches("(1?[0-9]|2[0-7])\\..*");
+        if (before28 && !network.has(Family.IPV4)) {
+            throw ExitException.unavailable("Docker needs version 28 for a network without IPv4");
+        }
+        String advice = before28 ? acceptPeers(network) : "";
+        Optional<String> found = inspect(DockerScript.format(network));
+        if (!(found.orElse("") + " ")
+                .startsWith(DockerScript.summary(network) + (before28 ? " " : " nat-unprotected"))) {
+            if (found.isPresent()) {
+                Programs.run("docker", "network", "rm", Network.NAME)
+                        .orThrow("replace Docker's network; stop its containers first");
+            }
+            List<String> words = new ArrayList<>(DockerScript.create(network));
+            words.addAll(before28 ? List.of() : DockerScript.openToPeers(network));
+            run(String.join(" ", words) + " " + Network.NAME).orThrow(CREATE);
+        }
+        Undo.note(
+                "docker",
+                "unset DOCKER_CONTEXT; export DOCKER_HOST=" + HOST
+                        + "\n! docker network inspect onlink >/dev/null 2>&1 || docker network rm onlink");
+        return advice + "Docker has the network onlink: docker run --network onlink";
+    }
+
+    /** Adds the rules that the agent does not keep. Returns a line of advice, or nothing if the agent keeps them. */
+    private static String acceptPeers(Network network) throws ExitException {
+        if (network.forwardRules() && !run("iptables -V").output().contains("legacy")) {
+            return "";
+        }
+        for (String rule : DockerScript.forwardRules(network)) {
+            if (!run(rule.formatted("C")).succeeded()) {
+                run(rule.formatted("I")).orThrow(CREATE);
+            }
+        }
+        return DockerScript.forwardAdvice(network) + "\n";
+    }
+
+    private static Programs.Result run(String words) {
+        return Programs.run(words.split(" ", -1));
+    }
+}

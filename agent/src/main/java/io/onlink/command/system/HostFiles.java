@@ -1,0 +1,122 @@
+package io.onlink.command.system;
+
+import io.onlink.base.config.InputText;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
+import io.onlink.core.state.AtomicFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the host's small text files for a command, mostly in {@code /etc}. Writes are atomic, and each error names its
+ * file.
+ */
+public final class HostFiles {
+    private static final int MAX_BYTES = 64 * 1024;
+
+    private HostFiles() {}
+
+    public static String read(Path file) throws ExitException {
+        try {
+            return InputText.read(file, MAX_BYTES);
+        } catch (IOException e) {
+            throw ExitException.config("cannot read " + file + ": " + IoErrors.text(e));
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(file + " " + e.getMessage());
+        }
+    }
+
+    /** Writes a file that only root can read. */
+    public static void writeSecret(Path file, String text) throws ExitException {
+        write(file, text, "rw-------");
+    }
+
+    /** Writes a file that all users can read: the agent's service does not run as root. */
+    public static void writePublic(Path file, String text) throws ExitException {
+        write(file, text, "rw-r--r--");
+    }
+
+    private static void write(Path file, String text, String permissions) throws ExitException {
+        try {
+            makeDirectory(file.toAbsolutePath().getParent());
+            AtomicFiles.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), permissions);
+        } catch (IOException e) {
+            throw ExitException.config("cannot write " + file + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** Readable by all, whatever the umask is. */
+    public static void makeDirectory(@Nullable Path directory) throws IOException {
+        if (directory != null && !Files.isDirectory(directory)) {
+            makeDirectory(directory.getParent());
+            AtomicFiles.makeDirectory(directory);
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+
+    static boolean has(Path file, String text) throws ExitException {
+        return Files.isReadable(file) && read(file).equals(text);
+    }
+
+    /** Writes a file that all users can read, unless it has this text. Returns whether it did. */
+    public static boolean update(Path file, String text) throws ExitException {
+        boolean differs = !has(file, text);
+        if (differs) {
+            writePublic(file, text);
+        }
+        return differs;
+    }
+
+    /** Makes a symbolic link, in place of whatever has its name. */
+    static void link(Path file, Path target) throws ExitException {
+        try {
+            if (!Files.isSymbolicLink(file) || !Files.readSymbolicLink(file).equals(target)) {
+                makeDirectory(file.getParent());
+                Files.deleteIfExists(file);
+                Files.createSymbolicLink(file, target);
+            }
+        } catch (IOException e) {
+            throw ExitException.config("cannot write " + file + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** Returns whether there was one. */
+    public static boolean delete(Path file) throws ExitException {
+        try {
+            return Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw ExitException.unavailable("cannot delete " + file + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** Deletes a directory with all its content. It follows no symbolic link. */
+    public static void deleteTree(Path top) throws ExitException {
+        if (Files.isDirectory(top, LinkOption.NOFOLLOW_LINKS)) {
+            for (String name : Objects.requireNonNullElse(top.toFile().list(), new String[0])) {
+                deleteTree(top.resolve(name));
+            }
+        }
+        delete(top);
+    }
+
+    /** The lines of a key file that contain keys; none if there is no file. */
+    public static List<String> keys(Path file) throws ExitException {
+        return Files.exists(file) ? keys(read(file)) : List.of();
+    }
+
+    /** The lines with keys in the text of a key file. */
+    public static List<String> keys(String text) {
+        return text.lines()
+                .map(InputText::value)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+    }
+}

@@ -1,0 +1,105 @@
+package io.onlink.command.system;
+
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.error.ExitException;
+import io.onlink.feature.workload.ContainerRuntime;
+import io.onlink.feature.workload.Network;
+import io.onlink.feature.workload.NetworkFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The network {@code onlink} of Podman. Podman finds it through a symbolic link, whose target follows the subnet and the MTU.
+ *
+ * <p>Podman acts on that target as root. So for the service, the target is a file that {@code onlink names} writes from checked values.
+ * Without the service nothing runs that command, and the target is a file of the agent.
+ */
+public final class PodmanNetwork {
+    /** Exists once Podman has run since the boot. Any command of Podman would create its files. */
+    static final Path RUN_DIR = Path.of("/run/libpod");
+
+    private PodmanNetwork() {}
+
+    /** Whether root has to keep the network current for this agent. */
+    public static boolean isMaintained(AgentLocation agent) {
+        return agent.isDefault() && Files.exists(ContainerRuntime.PODMAN_UNDO) && Service.isInstalled();
+    }
+
+    /** Updates root's copy. A network that the user has deleted or replaced stays as it is. */
+    public static void update(Network network) throws ExitException {
+        write(ContainerRuntime.podmanFile(network), false);
+    }
+
+    /** Lets the containers use the host's name servers again. */
+    static void dropResolver() throws ExitException {
+        if (present().contains(ContainerRuntime.PODMAN_RESOLVER)) {
+            write(present().replace(ContainerRuntime.PODMAN_RESOLVER, ""), false);
+        }
+    }
+
+    private static String present() throws ExitException {
+        return Files.exists(ContainerRuntime.PODMAN_COPY) ? HostFiles.read(ContainerRuntime.PODMAN_COPY) : "";
+    }
+
+    private static void write(String text, boolean create) throws ExitException {
+        // The unit and a command may both get here.
+        SettingsLock lock = SettingsLock.take(Path.of("/run/podman.json"), SettingsLock.PATIENCE, System.err);
+        try (lock) {
+            Optional<Path> target = target();
+            boolean linked = target.equals(Optional.of(ContainerRuntime.PODMAN_COPY));
+            boolean resolver = text.contains(ContainerRuntime.PODMAN_RESOLVER);
+            if (linked && Files.exists(RUN_DIR) && resolver != present().contains(ContainerRuntime.PODMAN_RESOLVER)) {
+                // Podman reads the field only for its first container.
+                // This command writes through the link. Before Podman 4.4, it fails harmlessly.
+                Programs.run(
+                        "podman",
+                        "network",
+                        "update",
+                        Network.NAME,
+                        resolver ? "--dns-add" : "--dns-drop",
+                        Network.RESOLVER.toString());
+                Programs.step("reload-aardvark");
+            }
+            HostFiles.update(ContainerRuntime.PODMAN_COPY, text);
+            // Version 0.5.0 links to the file of the agent.
+            if (linked || create || target.equals(Optional.of(Path.of("/var/lib/onlink/podman.json")))) {
+                noteUndo();
+                HostFiles.link(ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY);
+            }
+        }
+    }
+
+    private static Optional<Path> target() {
+        try {
+            return Optional.of(Files.readSymbolicLink(ContainerRuntime.PODMAN_FILE));
+        } catch (IOException noLink) {
+            return Optional.empty();
+        }
+    }
+
+    /** Creates or updates the network, and returns what to tell the user. */
+    static String connect(Network network, AgentLocation agent) throws ExitException {
+        Path ofAgent = new NetworkFiles(agent.runDir(), agent.stateDir()).podman();
+        if ((agent.isDefault() && Service.isInstalled()) || !Files.exists(ofAgent)) {
+            write(ContainerRuntime.podmanFile(network), true);
+        } else {
+            noteUndo();
+            HostFiles.link(ContainerRuntime.PODMAN_FILE, ofAgent);
+        }
+        return "Podman has the network onlink: podman run --network onlink";
+    }
+
+    private static void noteUndo() throws ExitException {
+        // Podman needs the file to stop a container, and the link's target goes with the agent's state.
+        Undo.note("podman", """
+                file=%s
+                if [ -d /run/libpod ] && [ -n "$(podman ps -q --filter network=onlink 2>/dev/null)" ]; then
+                  [ ! -L "$file" ] || cp --remove-destination "$(readlink "$file")" "$file"
+                  echo 'containers use the network; stop them, then run: podman network rm onlink' >&2
+                  exit 1
+                fi
+                rm -f "$file" %s""".formatted(ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY));
+    }
+}

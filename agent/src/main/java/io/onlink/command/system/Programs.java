@@ -1,0 +1,166 @@
+package io.onlink.command.system;
+
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Runs other programs of this host, with empty standard input and with English output. Arguments are passed as a list
+ * and not through a shell, so that no value can inject a command.
+ *
+ * <p>A program that misses its deadline is killed with its children, and the call throws {@link NoAnswerException}.
+ */
+public final class Programs {
+    /** A shell returns this exit status for a command that does not exist. */
+    private static final int NOT_FOUND = 127;
+
+    /** The search path is $PATH plus the standard system directories, because cloud-init and cron omit some. */
+    private static final String PATH =
+            System.getenv().getOrDefault("PATH", "/usr/local/bin") + ":/usr/sbin:/usr/bin:/sbin:/bin";
+
+    private static final Duration QUESTION = Duration.ofMinutes(1);
+
+    /** A script or a job of systemd gets this long. The start of a unit can wait two minutes for the network alone. */
+    private static final Duration CHANGE = Duration.ofMinutes(5);
+
+    /** After this time, standard error tells for what the command waits. */
+    private static final Duration NOTICE = Duration.ofSeconds(10);
+
+    private Programs() {}
+
+    /** A result has the exit status of a program, and its merged stdout and stderr without surrounding blanks. */
+    public record Result(int status, String output) {
+        public boolean succeeded() {
+            return status == 0;
+        }
+
+        /** Returns the program's output if it has succeeded. Otherwise throws the error "cannot WHAT: OUTPUT". */
+        public String orThrow(String what) throws ExitException {
+            if (!succeeded()) {
+                throw ExitException.unavailable("cannot " + what + ": " + output);
+            }
+            return output;
+        }
+    }
+
+    /** Returns whether a directory of the search path has this program. */
+    public static boolean exists(String program) {
+        return find(program).isPresent();
+    }
+
+    private static Optional<Path> find(String program) {
+        return Stream.of(PATH.split(":", -1))
+                .map(directory -> Path.of(directory).resolve(program))
+                .filter(file -> file.isAbsolute() && Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
+    }
+
+    /** Runs Onlink's helper script {@code onlink-units} with the subcommand {@code name} and these arguments. */
+    static Result step(String name, String... arguments) {
+        String script = System.getProperty("onlink.launcher.home") + "/bin/onlink-units";
+        return run(Stream.concat(Stream.of(script, name), Stream.of(arguments)).toArray(String[]::new));
+    }
+
+    /**
+     * Runs a shell script. The script must contain no text received from the agent process, which has fewer privileges
+     * than the calling command. {@code ArchitectureTest} lists the classes that may call this method.
+     */
+    public static Result shell(String script) {
+        return run("/bin/sh", "-c", script);
+    }
+
+    /** Starts a program whose standard output the caller reads. Its errors go to those of this process. */
+    public static Process start(List<String> command) throws IOException {
+        Process process =
+                builder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        process.getOutputStream().close();
+        return process;
+    }
+
+    private static ProcessBuilder builder(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+        builder.environment().put("LC_ALL", "C.UTF-8");
+        builder.environment().remove("LANGUAGE");
+        builder.environment().put("PATH", PATH);
+        // Docker commands must reach this host's daemon, even if the user's Docker context names another host.
+        builder.environment().remove("DOCKER_CONTEXT");
+        builder.environment().put("DOCKER_HOST", DockerNetwork.HOST);
+        find(command.get(0)).ifPresent(file -> builder.command().set(0, file.toString()));
+        return builder;
+    }
+
+    /** Returns a program's standard output, whatever its exit status is. Its errors go to those of this process. */
+    public static byte[] output(List<String> command, Duration deadline) throws IOException {
+        return await(start(command), command, deadline, notice -> {});
+    }
+
+    /** Runs a program, and waits for its end until the deadline of its kind. */
+    public static Result run(String... command) {
+        return run(List.of(command), deadline(command), System.err::println);
+    }
+
+    static Duration deadline(String... command) {
+        String changes = "(?s)(/bin/sh|systemctl (start|stop|restart|try-restart|enable|disable|daemon-reload)) .*";
+        return (String.join(" ", command) + " ").matches(changes) ? CHANGE : QUESTION;
+    }
+
+    static Result run(List<String> command, Duration deadline, Consumer<String> notices) {
+        try {
+            Process process = builder(command).redirectErrorStream(true).start();
+            process.getOutputStream().close();
+            String output = new String(await(process, command, deadline, notices), StandardCharsets.UTF_8);
+            return new Result(process.exitValue(), output.strip());
+        } catch (IOException e) {
+            return new Result(NOT_FOUND, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Reads only the bytes that have arrived, because a child of the program can keep the pipe open for good. */
+    private static byte[] await(Process process, List<String> command, Duration deadline, Consumer<String> notices)
+            throws IOException {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        long start = System.nanoTime();
+        boolean told = false;
+        try (InputStream pipe = process.getInputStream()) {
+            while (true) {
+                boolean ended = process.waitFor(pipe.available() > 0 ? 0 : 50, TimeUnit.MILLISECONDS);
+                output.write(pipe.readNBytes(pipe.available()));
+                long waited = System.nanoTime() - start;
+                if (ended) {
+                    return output.toByteArray();
+                } else if (waited > deadline.toNanos()) {
+                    // A script dies before its children, so that it does not go on with its next line.
+                    Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                            .toList()
+                            .forEach(ProcessHandle::destroyForcibly);
+                    throw new NoAnswerException(name(command), deadline);
+                } else if (!told && waited > Math.min(NOTICE.toNanos(), deadline.toNanos() / 2)) {
+                    told = true;
+                    notices.accept("waiting up to " + deadline.toSeconds() + " s for " + name(command));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    /** Returns the first words of a command. A script is named by its last line, which does the work. */
+    private static String name(List<String> command) {
+        String text = String.join(" ", command).replaceFirst("(?s)^/bin/sh -c (.*\\n)?", "");
+        return "'" + (text.length() > 80 ? text.substring(0, 80) + "..." : text) + "'";
+    }
+}

@@ -1,0 +1,87 @@
+package io.onlink.command.system;
+
+import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
+import io.onlink.base.error.ExitException;
+import io.onlink.base.error.NoAnswerException;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.workload.ContainerRuntime;
+import io.onlink.feature.workload.Network;
+import java.nio.file.Files;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the container runtime of this host, and gives it the network {@code onlink}. Access to a runtime is as good as root, so
+ * commands do this, and never the agent.
+ */
+public final class Runtimes {
+    private Runtimes() {}
+
+    /** A check that asks a runtime, and on which no change depends. */
+    public interface Check {
+        Optional<Problem> problem() throws ExitException;
+    }
+
+    /** Returns what the check finds, or a note if the runtime does not answer. */
+    public static Optional<Problem> check(Check check) throws ExitException {
+        try {
+            return check.problem();
+        } catch (NoAnswerException e) {
+            return Optional.of(Code.UNJUDGED.note("a check of the containers is missing, because " + e.text()));
+        }
+    }
+
+    /** The runtime that this host uses. Docker counts if it runs, and Podman if it is installed. */
+    public static Optional<ContainerRuntime> find() {
+        // The package podman-docker makes the socket a link.
+        if (Files.exists(DockerNetwork.SOCKET) && !Files.isSymbolicLink(DockerNetwork.SOCKET)) {
+            return Optional.of(ContainerRuntime.DOCKER);
+        }
+        return Optional.of(ContainerRuntime.PODMAN).filter(any -> Programs.exists("podman"));
+    }
+
+    /** Whether a network of our name exists. The user may have created it. */
+    public static boolean isConnected(ContainerRuntime runtime) {
+        return runtime == ContainerRuntime.PODMAN
+                ? Files.exists(ContainerRuntime.PODMAN_FILE)
+                : DockerNetwork.inspect("{{.Name}}").isPresent();
+    }
+
+    /** Creates or updates the network, and returns a line that says how to use it. */
+    public static String connect(ContainerRuntime runtime, Network network, AgentLocation agent) throws ExitException {
+        if (runtime == ContainerRuntime.CNI) {
+            throw ExitException.config(
+                    "network: the agent writes the file for cni itself; run: onlink set cni=/etc/cni/net.d");
+        }
+        return runtime == ContainerRuntime.PODMAN
+                ? PodmanNetwork.connect(network, agent)
+                : DockerNetwork.connect(network);
+    }
+
+    /** A note if the network that a command has created is gone. {@code docker system prune} deletes a network without containers. */
+    public static Optional<Problem> missingNetwork() {
+        return Stream.of(ContainerRuntime.DOCKER, ContainerRuntime.PODMAN)
+                .filter(runtime -> Undo.has(runtime.label())
+                        && (runtime == ContainerRuntime.DOCKER ? DockerNetwork.runs() : Programs.exists("podman"))
+                        && !isConnected(runtime))
+                .findFirst()
+                .map(runtime -> Code.WORKLOAD
+                        .note(runtime.label() + " no longer has the network onlink")
+                        .run("to create it again", "onlink network " + runtime.label() + " --apply"));
+    }
+
+    /** A network that was created without the setting dhcp has the whole subnet. */
+    public static Optional<Problem> rangeProblem(Config config) {
+        boolean whole = config.dhcp()
+                && DockerNetwork.runs()
+                && DockerNetwork.inspect("{{index .Labels \"" + Network.RANGE_LABEL + "\"}}")
+                        .equals(Optional.of(""));
+        return Optional.of(Code.DNS
+                        .note(
+                                "Docker can give a container the address of a guest, once the lower half of the subnet is full")
+                        .run("remove the containers, and run", "onlink network docker --apply"))
+                .filter(any -> whole);
+    }
+}

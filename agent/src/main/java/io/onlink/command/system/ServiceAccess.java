@@ -1,0 +1,88 @@
+package io.onlink.command.system;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Which files the systemd service can read. It runs as a user of its own, and its sandbox hides some directories. */
+public final class ServiceAccess {
+    /** By ProtectHome and PrivateTmp (systemd.exec(5)). */
+    private static final List<String> HIDDEN = List.of("/home", "/root", "/run/user", "/tmp", "/var/tmp");
+
+    private static final String MOVE = "keep the file in /etc/onlink";
+
+    private ServiceAccess() {}
+
+    /** Why the service cannot read these settings, their authority or their grant. Empty if it can, or if they are not its settings. */
+    public static Optional<Problem> problem(Config config) {
+        Path settings = Path.of(config.text(Setting.CONFIG));
+        return settings.equals(ConfigReader.DEFAULT_FILE)
+                        && Service.state("DynamicUser").equals("yes")
+                ? Stream.of(Optional.of(settings), config.authority(), config.grant())
+                        .flatMap(file -> file.flatMap(ServiceAccess::problem).stream())
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private static Optional<Problem> problem(Path file) {
+        String start = "the service cannot read " + file + ", because ";
+        try {
+            Path real = file.toRealPath();
+            if (HIDDEN.stream().anyMatch(real::startsWith)) {
+                Problem hidden = Code.SETTINGS.error(start + "its sandbox hides " + real.getParent());
+                return Optional.of(
+                        Files.isSymbolicLink(file)
+                                ? hidden.run(
+                                        "to replace the link by a copy",
+                                        "cp --remove-destination " + word(real) + " " + word(file) + " && chmod a+r "
+                                                + word(file))
+                                : hidden.advise(MOVE));
+            }
+            List<Path> closed = new ArrayList<>();
+            for (Path part = real; part != null; part = part.getParent()) {
+                if (isClosed(part)) {
+                    closed.add(part);
+                }
+            }
+            boolean ours = closed.stream()
+                    .allMatch(part -> part.equals(real) || part.equals(ConfigReader.DEFAULT_FILE.getParent()));
+            String command =
+                    closed.stream().map(ServiceAccess::word).collect(Collectors.joining(" ", "chmod a+rX ", ""));
+            return closed.stream()
+                    .findFirst()
+                    .map(first -> Code.SETTINGS.error(
+                            start + "it does not run as root, and the mode of " + first + " excludes other users"))
+                    .map(problem ->
+                            ours ? problem.run("the file has no secret, so run", command) : problem.advise(MOVE));
+        } catch (IOException e) {
+            // The check of the settings names a missing file.
+            return Optional.empty();
+        }
+    }
+
+    /** A drop-in may add the service to a group other than root. */
+    private static boolean isClosed(Path path) throws IOException {
+        Set<PosixFilePermission> mode = Files.getPosixFilePermissions(path);
+        boolean directory = Files.isDirectory(path);
+        boolean byGroup = !Files.getAttribute(path, "unix:gid").equals(0)
+                && mode.contains(directory ? PosixFilePermission.GROUP_EXECUTE : PosixFilePermission.GROUP_READ);
+        return !byGroup
+                && !mode.contains(directory ? PosixFilePermission.OTHERS_EXECUTE : PosixFilePermission.OTHERS_READ);
+    }
+
+    private static String word(Path path) {
+        return Problem.word(path.toString());
+    }
+}

@@ -1,5 +1,0 @@
-/** Everything beyond routes through the tunnel. Each feature is one package with a {@link io.onlink.feature.Subsystem}. */
-@NullMarked
-package io.onlink.feature;
-
-import org.jspecify.annotations.NullMarked;
