@@ -21,7 +21,7 @@ import io.onlink.command.client.AgentClient;
 import io.onlink.cli.grant.ThisHost;
 import io.onlink.cli.query.AgentCommands;
 import io.onlink.command.client.AgentLookup;
-import io.onlink.cli.query.DrainCommand;
+import io.onlink.feature.services.command.DrainCommand;
 import io.onlink.cli.query.PingCommands;
 import io.onlink.cli.setup.HostPreflight;
 import io.onlink.cli.setup.InitCommand;

@@ -31,6 +31,7 @@ import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SeedReport;
 import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.services.Services;
+import io.onlink.feature.services.ServicesPage;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.WorkloadPage;
 import io.onlink.feature.workload.Workloads;

@@ -14,7 +14,7 @@ import io.onlink.command.call.Options;
 import io.onlink.command.call.Outcome;
 import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentClient;
-import io.onlink.cli.containers.ContainersDaemon;
+import io.onlink.feature.services.command.containers.ContainersDaemon;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.cli.query.Doctor;
 import io.onlink.cli.query.DoctorChecks;

@@ -2,6 +2,7 @@ package io.onlink.command.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.feature.services.command.ServiceFacts;
 import io.onlink.released.Recorded070;
 import java.io.IOException;
 import java.nio.file.Files;

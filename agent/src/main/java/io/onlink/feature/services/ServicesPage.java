@@ -1,14 +1,12 @@
-package io.onlink.control;
+package io.onlink.feature.services;
 
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Json;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.ServiceNames;
+import io.onlink.control.StatusPage;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.feature.services.Listing;
-import io.onlink.feature.services.LocalServices;
-import io.onlink.feature.services.Services;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.ServiceNames;
-import io.onlink.cli.containers.Container.Condition;
+import io.onlink.feature.services.command.containers.Container.Condition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -1,4 +1,4 @@
-package io.onlink.cli.query;
+package io.onlink.feature.services.command;
 
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
@@ -10,7 +10,6 @@ import io.onlink.command.call.Questions;
 import io.onlink.command.call.Streams;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentLookup;
-import io.onlink.command.client.ServiceFacts;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.services.Listing;

@@ -1,4 +1,4 @@
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.http.Tree;

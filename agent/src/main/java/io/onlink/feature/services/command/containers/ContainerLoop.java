@@ -1,4 +1,4 @@
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;

@@ -1,4 +1,4 @@
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import java.io.IOException;
 import java.time.Duration;

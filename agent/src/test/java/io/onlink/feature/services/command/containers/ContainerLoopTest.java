@@ -1,4 +1,4 @@
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

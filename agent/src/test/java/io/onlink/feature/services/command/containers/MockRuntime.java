@@ -1,4 +1,4 @@
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

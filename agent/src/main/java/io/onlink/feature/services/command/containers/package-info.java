@@ -3,6 +3,6 @@
  * names for dnsmasq and instances for the agent.
  */
 @NullMarked
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.onlink.command.client;
+package io.onlink.feature.services.command;
 
 import io.onlink.base.http.Tree;
 import io.onlink.base.inet.Ip;

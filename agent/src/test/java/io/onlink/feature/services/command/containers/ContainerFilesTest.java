@@ -1,10 +1,10 @@
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.http.Tree;
 import io.onlink.base.inet.Ip;
-import io.onlink.cli.containers.Container.Condition;
+import io.onlink.feature.services.command.containers.Container.Condition;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

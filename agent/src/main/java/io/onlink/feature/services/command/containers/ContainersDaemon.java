@@ -1,4 +1,4 @@
-package io.onlink.cli.containers;
+package io.onlink.feature.services.command.containers;
 
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Setting;

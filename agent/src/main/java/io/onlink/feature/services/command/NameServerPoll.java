@@ -1,4 +1,4 @@
-package io.onlink.cli.query;
+package io.onlink.feature.services.command;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
