@@ -8,7 +8,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.OuterHeader;
 import io.onlink.base.inet.PrefixLengths;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.status.Report;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

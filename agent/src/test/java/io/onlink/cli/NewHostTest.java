@@ -15,7 +15,7 @@ import io.onlink.cli.admin.MonitoringCommand;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Outcome;
 import io.onlink.command.call.Streams;
-import io.onlink.cli.grant.AuthorityDirectory;
+import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.cli.setup.InitCommand;
 import io.onlink.cli.setup.OneAnswer;
 import io.onlink.cli.setup.Preflight;

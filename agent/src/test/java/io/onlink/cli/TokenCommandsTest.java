@@ -10,7 +10,7 @@ import io.onlink.cli.ModelMesh.Result;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
-import io.onlink.feature.report.TokenReport;
+import io.onlink.feature.grants.TokenReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

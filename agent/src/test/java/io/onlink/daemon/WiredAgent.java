@@ -30,7 +30,7 @@ import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.claim.ChoiceOptions;
 import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.claim.SubnetChoice;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.core.route.Protection;

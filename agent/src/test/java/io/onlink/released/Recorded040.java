@@ -2,7 +2,7 @@ package io.onlink.released;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.state.NodeKeyFile;
 import java.io.IOException;
 import java.nio.file.Files;

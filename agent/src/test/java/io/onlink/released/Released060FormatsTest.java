@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
-import io.onlink.cli.grant.AuthorityDirectory;
-import io.onlink.cli.grant.GrantList;
-import io.onlink.cli.grant.Holder;
+import io.onlink.feature.grants.command.AuthorityDirectory;
+import io.onlink.feature.grants.command.GrantList;
+import io.onlink.feature.grants.command.Holder;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;

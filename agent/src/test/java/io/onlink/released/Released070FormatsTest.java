@@ -2,9 +2,9 @@ package io.onlink.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.cli.grant.AuthorityDirectory;
-import io.onlink.cli.grant.GrantList;
-import io.onlink.cli.grant.Holder;
+import io.onlink.feature.grants.command.AuthorityDirectory;
+import io.onlink.feature.grants.command.GrantList;
+import io.onlink.feature.grants.command.Holder;
 import io.onlink.control.Statuses;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.gossip.wire.ReportCodec;
@@ -16,8 +16,8 @@ import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Report;
 import io.onlink.feature.report.SilentMembers;
-import io.onlink.feature.report.TokenReport;
-import io.onlink.feature.report.TokenSummary;
+import io.onlink.feature.grants.TokenReport;
+import io.onlink.feature.grants.TokenSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

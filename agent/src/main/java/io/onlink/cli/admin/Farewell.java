@@ -34,7 +34,7 @@ import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.state.StateDirectory;
-import io.onlink.host.preflight.GrantFiles;
+import io.onlink.feature.grants.GrantFiles;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.model.KernelException;
 import java.io.IOException;

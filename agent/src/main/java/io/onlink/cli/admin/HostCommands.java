@@ -26,7 +26,7 @@ import io.onlink.command.system.HostFirewall;
 import io.onlink.command.system.HostSettings;
 import io.onlink.command.system.NetworkManagers;
 import io.onlink.command.system.ResolverService;
-import io.onlink.cli.token.Tokens;
+import io.onlink.feature.grants.command.token.Tokens;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;

@@ -5,7 +5,7 @@ import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Placeholder;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
 import java.io.IOException;

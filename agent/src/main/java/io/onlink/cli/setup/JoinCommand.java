@@ -13,7 +13,7 @@ import io.onlink.command.call.Options;
 import io.onlink.command.call.Outcome;
 import io.onlink.command.call.Questions;
 import io.onlink.command.call.Streams;
-import io.onlink.cli.grant.ThisHost;
+import io.onlink.feature.grants.command.ThisHost;
 import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostSettings;
 import io.onlink.core.gossip.MembershipException;

@@ -37,7 +37,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.Network;
 import io.onlink.host.preflight.ConfigFileCheck;
-import io.onlink.host.preflight.GrantFiles;
+import io.onlink.feature.grants.GrantFiles;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,6 +9,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
+import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import io.onlink.base.crypto.BadKeyFile;
 import io.onlink.base.crypto.KeyFile;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.feature.grants.GrantFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.claim.ClaimPolicies;
 import io.onlink.core.mesh.claim.SubnetAcks;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.state.FactsFile.Fact;
 import io.onlink.released.Recorded;
 import io.onlink.released.Recorded040;

@@ -8,7 +8,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.released.Recorded;

@@ -7,7 +7,7 @@ import io.onlink.base.config.FreshHost;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.grant.AuthorityKey;
+import io.onlink.feature.grants.AuthorityKey;
 import io.onlink.core.mesh.grant.Grant;
 import java.io.IOException;
 import java.nio.file.Files;

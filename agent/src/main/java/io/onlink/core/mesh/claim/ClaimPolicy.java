@@ -4,7 +4,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.claim.Rejection.Reason;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import java.util.List;
 import java.util.Optional;

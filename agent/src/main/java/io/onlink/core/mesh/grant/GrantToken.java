@@ -5,7 +5,7 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A signed grant as it is sent and stored. Its contents are not trusted until an {@link Authority} has verified it. Not
+ * A signed grant as it is sent and stored. Its contents are not trusted until an {@code Authority} has verified it. Not
  * secret.
  *
  * @param base64 the grant's bytes and the 64 bytes of the signature; empty if there is no grant

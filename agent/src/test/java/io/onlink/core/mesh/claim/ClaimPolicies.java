@@ -2,7 +2,7 @@ package io.onlink.core.mesh.claim;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import java.util.List;
 import java.util.Optional;
 

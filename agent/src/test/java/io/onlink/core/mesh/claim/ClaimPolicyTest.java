@@ -7,7 +7,7 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.KeyedClaim;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.Grants;
 import io.onlink.core.mesh.member.KnownNode;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.onlink.core.mesh.grant;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.feature.grants.Authority;
+import io.onlink.feature.grants.AuthorityKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

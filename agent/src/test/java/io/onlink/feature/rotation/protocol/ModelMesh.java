@@ -3,7 +3,7 @@ package io.onlink.feature.rotation.protocol;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.core.gossip.wire.FrameType;
-import io.onlink.core.mesh.grant.Authority;
+import io.onlink.feature.grants.Authority;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

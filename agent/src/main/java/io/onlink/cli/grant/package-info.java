@@ -1,5 +1,0 @@
-/** The authority of a mesh as commands use it: its directory, and the rules for what it grants. */
-@NullMarked
-package io.onlink.cli.grant;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * This package manages join tokens. A join token is an SSH key that can only run {@code onlink invite}, so that a new
- * host can fetch its own invitation. Root's {@code authorized_keys} is the only list of tokens that counts.
- */
-@NullMarked
-package io.onlink.cli.token;
-
-import org.jspecify.annotations.NullMarked;

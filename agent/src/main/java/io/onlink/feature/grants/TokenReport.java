@@ -1,0 +1,45 @@
+package io.onlink.feature.grants;
+
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Report;
+import io.onlink.extension.Subsystem;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * This class reports the join tokens that this host accepts. The agent cannot read root's {@code authorized_keys}, so
+ * root's commands keep a summary in the state file {@code tokens}.
+ */
+public record TokenReport(Path stateDir, InstantSource clock) implements Subsystem {
+    /** Reads the state file with the summaries. */
+    public static ListFile<TokenSummary> file(Path stateDir) {
+        return ListFile.tokens(StateDirectory.of(stateDir), TokenSummary::parse);
+    }
+
+    @Override
+    public void describe(NodeStatus.Builder to) {
+        if (to.isThorough()) {
+            for (TokenSummary token : file(stateDir).last()) {
+                token.expiryNote(clock.instant()).ifPresent(to::problem);
+            }
+        }
+    }
+
+    /** Returns the settings of a report, with the entry {@link Report#TOKENS} if this host has unexpired tokens. */
+    public Map<String, String> addTo(Map<String, String> settings) {
+        String tokens = file(stateDir).last().stream()
+                .filter(token -> !token.hasExpired(clock.instant()))
+                .map(token -> token.id() + " " + token.group())
+                .collect(Collectors.joining(","));
+        Map<String, String> all = new LinkedHashMap<>(settings);
+        if (!tokens.isEmpty()) {
+            all.put(Report.TOKENS, Report.clipped(tokens, Report.MAX_TEXT));
+        }
+        return all;
+    }
+}

@@ -1,0 +1,85 @@
+package io.onlink.feature.grants;
+
+import io.onlink.core.status.Code;
+import io.onlink.core.status.Problem;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.Optional;
+
+/**
+ * This record has what the agent may know of a join token. It contains no key.
+ *
+ * @param id eight hexadecimal digits
+ * @param group such as {@code web-*}, or {@value #NO_GROUP}
+ * @param expiry empty if the token never expires
+ */
+public record TokenSummary(String id, String group, Optional<Instant> expiry) {
+    /** A token that was made by hand for a mesh without grants has this text in place of a group. */
+    public static final String NO_GROUP = "-";
+
+    private static final Duration WARNING = Duration.ofDays(7);
+
+    /** Reads {@link #toString}, and throws {@link IllegalArgumentException} for any other text. */
+    public static TokenSummary parse(String text) {
+        if (!text.matches("[0-9a-f]{8} (-|[\\w.-]+\\*) \\S+")) {
+            throw new IllegalArgumentException("a token does not have the form ID GROUP EXPIRY");
+        }
+        String[] words = text.split(" ", -1);
+        try {
+            return new TokenSummary(
+                    words[0],
+                    words[1],
+                    words[2].equals("never") ? Optional.empty() : Optional.of(Instant.parse(words[2])));
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException("a token has an invalid time", e);
+        }
+    }
+
+    public boolean hasExpired(Instant now) {
+        return expiry.isPresent() && now.isAfter(expiry.get());
+    }
+
+    /** Returns the day of the expiry in this host's time zone, or "never". */
+    public String expiryDay() {
+        return expiry.map(time ->
+                        LocalDate.ofInstant(time, ZoneId.systemDefault()).toString())
+                .orElse("never");
+    }
+
+    /** Returns the words by which a message names this token. */
+    public String title() {
+        return "the join token " + id + (group.equals(NO_GROUP) ? "" : " for " + group);
+    }
+
+    /** Returns a note if the token has expired, or expires within a week. */
+    public Optional<Problem> expiryNote(Instant now) {
+        if (!hasExpired(now.plus(WARNING))) {
+            return Optional.empty();
+        }
+        return Optional.of(needsSuccessor((hasExpired(now) ? "expired on " : "expires on ") + expiryDay()));
+    }
+
+    /** Returns a note that advises to replace the token. {@code predicate} continues the {@link #title}. */
+    public Problem needsSuccessor(String predicate) {
+        return Code.TOKEN
+                .note(title() + " " + predicate)
+                .run(
+                        "give the autoscaler the output of \"onlink token create "
+                                + Problem.word(group.equals(NO_GROUP) ? "GROUP-*" : group)
+                                + "\", with the flags and inviters of the old token, and then run",
+                        revocation());
+    }
+
+    /** Returns the command that revokes this token. */
+    public String revocation() {
+        return "onlink token revoke " + id;
+    }
+
+    @Override
+    public String toString() {
+        return id + " " + group + " " + expiry.map(Instant::toString).orElse("never");
+    }
+}
