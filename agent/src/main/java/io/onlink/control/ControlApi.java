@@ -18,7 +18,7 @@ import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
 import io.onlink.extension.Subsystems;
-import io.onlink.feature.address.PublicAddress;
+import io.onlink.feature.nat.PublicAddress;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.guard.PacketGuard;

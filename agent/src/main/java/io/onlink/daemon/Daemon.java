@@ -39,7 +39,7 @@ import io.onlink.extension.Subsystem;
 import io.onlink.extension.Subsystems;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.grants.GrantReport;
-import io.onlink.feature.address.NatHosts;
+import io.onlink.feature.nat.NatHosts;
 import io.onlink.feature.kubernetes.Cluster;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;

@@ -22,7 +22,7 @@ import io.onlink.feature.hostcheck.NeighbourCheck;
 import io.onlink.feature.path.PathSettings;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.path.Relaying;
-import io.onlink.feature.report.LanReport;
+import io.onlink.feature.lan.LanReport;
 import io.onlink.feature.services.Services;
 import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.BootSettings;

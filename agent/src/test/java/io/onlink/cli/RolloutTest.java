@@ -13,7 +13,7 @@ import io.onlink.command.client.Answers;
 import io.onlink.cli.setup.Rollout;
 import io.onlink.control.InvitationPage;
 import io.onlink.control.MeshWide;
-import io.onlink.core.gossip.wire.ReportCodec;
+import io.onlink.feature.report.ReportCodec;
 import io.onlink.core.status.Report;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import io.onlink.base.config.FreshHost;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.control.Survey.Host;
-import io.onlink.core.gossip.wire.ReportCodec;
+import io.onlink.feature.report.ReportCodec;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;

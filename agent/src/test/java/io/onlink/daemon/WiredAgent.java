@@ -29,7 +29,7 @@ import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.claim.ChoiceOptions;
 import io.onlink.core.mesh.claim.ClaimPolicy;
-import io.onlink.core.mesh.claim.SubnetChoice;
+import io.onlink.feature.subnet.SubnetChoice;
 import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.mesh.member.Reachability;

@@ -7,7 +7,7 @@ import io.onlink.feature.grants.command.GrantList;
 import io.onlink.feature.grants.command.Holder;
 import io.onlink.control.Statuses;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
-import io.onlink.core.gossip.wire.ReportCodec;
+import io.onlink.feature.report.ReportCodec;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.NodeName;

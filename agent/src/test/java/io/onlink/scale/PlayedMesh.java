@@ -12,7 +12,7 @@ import io.onlink.core.gossip.swim.SharedView;
 import io.onlink.core.gossip.swim.State;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.gossip.wire.Frames;
-import io.onlink.core.gossip.wire.ReportCodec;
+import io.onlink.feature.report.ReportCodec;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.state.PeerCacheFile;

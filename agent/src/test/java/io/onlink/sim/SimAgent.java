@@ -18,7 +18,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.ChoiceOptions;
-import io.onlink.core.mesh.claim.SubnetChoice;
+import io.onlink.feature.subnet.SubnetChoice;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Reachability;

@@ -36,7 +36,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.access.AccessPolicy;
 import io.onlink.feature.access.AccessTable;
-import io.onlink.feature.address.AutoSubnet;
+import io.onlink.feature.subnet.AutoSubnet;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.encryption.Encryption;

@@ -8,8 +8,8 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.admin.Invitation;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.swim.Contact;
-import io.onlink.core.gossip.transport.NatProbe;
-import io.onlink.core.gossip.transport.NatProbe.Sighting;
+import io.onlink.feature.nat.NatProbe;
+import io.onlink.feature.nat.NatProbe.Sighting;
 import java.util.List;
 import java.util.Optional;
 

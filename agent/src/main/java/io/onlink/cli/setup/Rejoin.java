@@ -21,7 +21,7 @@ import io.onlink.command.system.Programs;
 import io.onlink.command.system.Service;
 import io.onlink.command.system.SettingsEdit;
 import io.onlink.core.gossip.MembershipException;
-import io.onlink.core.gossip.transport.NatProbe.Sighting;
+import io.onlink.feature.nat.NatProbe.Sighting;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.feature.grants.Authority;

@@ -11,7 +11,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.ClaimPolicy;
-import io.onlink.core.mesh.claim.SubnetPool;
+import io.onlink.feature.subnet.SubnetPool;
 import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.ListFile;

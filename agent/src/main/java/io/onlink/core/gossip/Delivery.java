@@ -11,6 +11,8 @@ import io.onlink.core.gossip.wire.MalformedGossipException;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Placeholder;
+import io.onlink.feature.nat.NatMappings;
+import io.onlink.feature.nat.PrivateAddresses;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

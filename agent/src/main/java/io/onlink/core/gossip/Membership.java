@@ -4,7 +4,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
-import io.onlink.core.mesh.claim.SubnetAcks;
+import io.onlink.feature.subnet.SubnetAcks;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -3,6 +3,7 @@ package io.onlink.core.gossip;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.feature.nat.PrivateAddresses;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;

@@ -18,7 +18,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.MembershipSnapshot;
-import io.onlink.core.mesh.claim.SubnetAcks;
+import io.onlink.feature.subnet.SubnetAcks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -9,6 +9,8 @@ import io.onlink.core.gossip.swim.Message;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Site;
+import io.onlink.feature.nat.NatMappings;
+import io.onlink.feature.nat.PrivateAddresses;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

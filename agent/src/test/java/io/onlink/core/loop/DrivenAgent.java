@@ -9,7 +9,7 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.claim.ClaimPolicies;
-import io.onlink.core.mesh.claim.SubnetAcks;
+import io.onlink.feature.subnet.SubnetAcks;
 import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.HostRegister;

@@ -7,7 +7,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
-import io.onlink.core.mesh.claim.SubnetAcks;
+import io.onlink.feature.subnet.SubnetAcks;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -11,7 +11,7 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
-import io.onlink.core.mesh.member.HeldSubnets;
+import io.onlink.feature.subnet.HeldSubnets;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.core.mesh.member.Removal;

@@ -34,7 +34,7 @@ public enum FrameType {
     UNANSWERED(18, 0),
     /** Empty. Asks for a TCP connection, for a long frame. Only for agents that advertise {@code BEHIND_SHARED_NAT}. */
     CALL_BACK(19, 0),
-    /** What a new host behind NAT has to know, see {@link NatAdvice}. Only in answer to a {@link #WHERE} with a placeholder. */
+    /** What a new host behind NAT has to know, see {@code NatAdvice}. Only in answer to a {@link #WHERE} with a placeholder. */
     ADVICE(20);
 
     private static final FrameType[] ALL = values();

@@ -8,6 +8,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.Rejection.Reason;
+import io.onlink.feature.lan.Lans;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -12,6 +12,7 @@ import io.onlink.core.mesh.member.PeerRecord.Absent;
 import io.onlink.core.mesh.member.PeerRecord.Alive;
 import io.onlink.core.mesh.member.PeerRecord.Silent;
 import io.onlink.core.mesh.member.PeerState.Event;
+import io.onlink.feature.subnet.HeldSubnets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

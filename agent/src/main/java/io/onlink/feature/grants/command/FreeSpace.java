@@ -9,7 +9,7 @@ import io.onlink.base.inet.PrefixLengths;
 import io.onlink.base.key.NodeKey;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
-import io.onlink.core.mesh.claim.SubnetPool;
+import io.onlink.feature.subnet.SubnetPool;
 import io.onlink.core.status.Problem;
 import java.util.ArrayList;
 import java.util.List;

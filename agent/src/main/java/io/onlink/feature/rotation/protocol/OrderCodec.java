@@ -8,7 +8,7 @@ import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.key.Purpose;
 import io.onlink.base.key.Sha256;
-import io.onlink.core.gossip.transport.Requests;
+import io.onlink.feature.report.Requests;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.proto.v1.Signed;

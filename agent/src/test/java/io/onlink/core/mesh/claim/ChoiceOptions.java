@@ -3,6 +3,8 @@ package io.onlink.core.mesh.claim;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.feature.subnet.SubnetChoice;
+import io.onlink.feature.subnet.SubnetPool;
 import java.util.List;
 
 /** Options for ranges of one family, and subnets with one prefix length. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
+import io.onlink.feature.subnet.SubnetPool;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

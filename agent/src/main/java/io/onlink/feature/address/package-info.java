@@ -1,5 +1,0 @@
-/** The addresses that an agent finds itself: its subnet and its public address. */
-@NullMarked
-package io.onlink.feature.address;
-
-import org.jspecify.annotations.NullMarked;

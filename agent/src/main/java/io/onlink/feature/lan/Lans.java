@@ -1,0 +1,111 @@
+package io.onlink.feature.lan;
+
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.Lan;
+import io.onlink.core.mesh.claim.LocalConstraints;
+import io.onlink.core.mesh.claim.Ownership;
+import io.onlink.core.mesh.claim.PeerView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/**
+ * Chooses the gateway of each LAN, and the routes to it.
+ *
+ * <p>Of the nodes that offer a LAN, the one with the oldest claim is its gateway, so all hosts choose the same. The routes leave
+ * out node IPs and seeds in the LAN: tunnel packets and gossip need the underlay.
+ */
+final class Lans {
+    private final LocalConstraints here;
+    /** The nodes that offer each LAN, the oldest first. */
+    private final Map<Prefix, List<NodeName>> offers = new LinkedHashMap<>();
+
+    private final List<Lan> lans = new ArrayList<>();
+
+    private Lans(LocalConstraints here) {
+        this.here = here;
+    }
+
+    /**
+     * The view with the LANs of its peers and of this node.
+     *
+     * @param claims all of them, this node's included
+     * @param advertised gives a claim its own seniority back. A gateway forwards without its agent, and a change would end connections
+     */
+    static PeerView add(
+            PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
+        List<Advertisement> offering = claims.stream()
+                .filter(claim -> !claim.attachment().lans().isEmpty()
+                        && here.rules().refuse(claim).isEmpty())
+                .sorted(Comparator.comparing(advertised, Ownership.BY_SENIORITY))
+                .toList();
+        if (offering.isEmpty()) {
+            return view;
+        }
+        Lans all = new Lans(here);
+        offering.stream()
+                .filter(claim -> claim.equals(here.self()) || isPeer(claim, view))
+                .forEach(all::offer);
+        NavigableSet<Ip> underlay = new TreeSet<>(here.reserved());
+        claims.stream()
+                .filter(claim -> here.rules().refuse(claim).isEmpty())
+                .forEach(claim -> underlay.add(claim.nodeIp()));
+        return all.route(view, underlay);
+    }
+
+    private static boolean isPeer(Advertisement claim, PeerView view) {
+        return view.peers().stream()
+                .anyMatch(peer ->
+                        peer.name().equals(claim.name()) && peer.nodeIp().equals(claim.nodeIp()));
+    }
+
+    private void offer(Advertisement claim) {
+        for (Prefix lan : claim.attachment().lans()) {
+            if (here.rules().mayOffer(claim, lan)
+                    && (offers.containsKey(lan) || offers.keySet().stream().noneMatch(lan::overlaps))) {
+                offers.computeIfAbsent(lan, any -> new ArrayList<>()).add(claim.name());
+            } else {
+                lans.add(new Lan(lan, List.of(claim.name()), Lan.Use.INVALID));
+            }
+        }
+    }
+
+    private PeerView route(PeerView view, NavigableSet<Ip> underlay) {
+        Map<NodeName, List<Prefix>> routes = new HashMap<>();
+        offers.forEach((prefix, gateways) -> {
+            Lan lan = new Lan(prefix, gateways, use(prefix));
+            lans.add(lan);
+            if (lan.use() == Lan.Use.ROUTED) {
+                routes.computeIfAbsent(gateways.get(0), any -> new ArrayList<>())
+                        .addAll(prefix.without(underlay));
+            }
+        });
+        List<Peer> peers = view.peers().stream()
+                .map(peer -> routes.containsKey(peer.name()) ? peer.withLanRoutes(routes.get(peer.name())) : peer)
+                .toList();
+        return new PeerView(peers, view.rejections(), lans);
+    }
+
+    private Lan.Use use(Prefix lan) {
+        List<Prefix> local = here.connected().stream()
+                .filter(network -> network.isSingleAddress() ? network.equals(lan) : network.overlaps(lan))
+                .toList();
+        if (lan.contains(here.self().nodeIp()) || local.stream().anyMatch(network -> network.contains(lan))) {
+            return Lan.Use.CONNECTED;
+        }
+        if (here.rules().lans().stream().noneMatch(accepted -> accepted.contains(lan))) {
+            return Lan.Use.NOT_ACCEPTED;
+        }
+        return local.isEmpty() ? Lan.Use.ROUTED : Lan.Use.COVERS_LOCAL;
+    }
+}

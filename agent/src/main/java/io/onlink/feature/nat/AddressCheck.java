@@ -1,0 +1,164 @@
+package io.onlink.feature.nat;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.feature.nat.NatProbe.Sighting;
+import io.onlink.core.mesh.Site;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Notices that members see this host at another public address than the one that it advertises. Members send their gossip to the
+ * advertised address. So they are asked, as in {@link NatProbe}, only while none arrives from outside this host's private network. Of the driver's thread.
+ *
+ * <p>A host that advertises a private address hides it while it asks. Gossip from public addresses then passes any NAT, so it does not
+ * confirm the private address.
+ */
+public final class AddressCheck {
+    private static final Duration FIRST = Duration.ofSeconds(2);
+    private static final Duration PERIOD = Duration.ofSeconds(5);
+
+    /** Longer than a member keeps an idle connection to the former address. */
+    private static final Duration LONGEST_RETRY = Duration.ofSeconds(20);
+
+    /** A host may hear only those of its private network, and be healthy. */
+    private static final Duration AFTER_AGREEMENT = Duration.ofMinutes(1);
+
+    private static final int MAX_ANSWERS = 64;
+
+    /**
+     * Another address than the advertised one.
+     *
+     * @param member one that sees this host there
+     * @param reached whether that member has connected to the gossip port there
+     */
+    public record Finding(Ipv4 address, Ipv4 member, boolean reached) {}
+
+    /** The rest of gossip. */
+    interface Mesh {
+        /** Some members at public addresses. */
+        List<Contact> witnesses();
+
+        boolean isAlone();
+
+        /** Whether a member outside this host's private network has one of these addresses. */
+        boolean isOutside(Set<Ipv4> addresses);
+
+        void ask(Contact member);
+
+        /** See {@code Sessions.hideSender}. */
+        void hideSender(boolean hide);
+
+        void closeHidden();
+
+        void after(Duration delay, Runnable task);
+    }
+
+    private final Contact advertised;
+    private final Site site;
+    private final Mesh mesh;
+    private final Consumer<Optional<Finding>> result;
+    private final Set<Sighting> answers = new LinkedHashSet<>();
+    private final Set<Ipv4> privateSenders = new HashSet<>();
+    private Duration retry = FIRST;
+    private boolean heard;
+    private boolean answered;
+    private boolean asking;
+
+    AddressCheck(Contact advertised, Site site, Mesh mesh, Consumer<Optional<Finding>> result) {
+        this.advertised = advertised;
+        this.site = site;
+        this.mesh = mesh;
+        this.result = result;
+        mesh.after(FIRST, this::check);
+    }
+
+    /** A message of the membership protocol has come straight from this address. */
+    void heard(Ipv4 member) {
+        if (asking && site.nat().isEmpty() && member.isPublic()) {
+            // This host hides its address only for the question, and only then do members answer through a NAT.
+            return;
+        }
+        if (site.network().isEmpty() || member.isPublic()) {
+            heard = true;
+        } else if (privateSenders.size() < MAX_ANSWERS) {
+            privateSenders.add(member);
+        }
+    }
+
+    /** A member of this host's private network proves nothing: it may have a connection to the private address. */
+    void answer(Sighting sighting) {
+        if (answers.size() < MAX_ANSWERS
+                && (site.network().isEmpty() || !site.network().equals(sighting.network()))) {
+            answers.add(sighting);
+        }
+    }
+
+    private boolean isReached() {
+        return heard || (!privateSenders.isEmpty() && mesh.isOutside(privateSenders));
+    }
+
+    private void check() {
+        // A member without a public address of its own, as behind a NAT gateway, asks only once.
+        boolean settled = isReached() || (answered && site.nat().isEmpty() && !mesh.isAlone());
+        List<Contact> members = settled ? List.of() : mesh.witnesses();
+        heard = false;
+        privateSenders.clear();
+        if (members.isEmpty()) {
+            agree(PERIOD);
+            return;
+        }
+        answers.clear();
+        asking = true;
+        mesh.hideSender(true);
+        ask(members, NatProbe.ROUNDS);
+    }
+
+    private void ask(List<Contact> members, int rounds) {
+        List<Contact> open = members.stream()
+                .filter(member -> answers.stream()
+                        .noneMatch(one -> one.byTcp() && one.member().equals(member.ip())))
+                .toList();
+        if (rounds == 0 || open.isEmpty()) {
+            asking = false;
+            mesh.hideSender(false);
+            conclude(answers.stream()
+                    .filter(one -> members.stream().map(Contact::ip).anyMatch(one.member()::equals))
+                    .toList());
+        } else {
+            open.forEach(mesh::ask);
+            mesh.after(NatProbe.ROUND, () -> ask(members, rounds - 1));
+        }
+    }
+
+    private void conclude(List<Sighting> seen) {
+        answered |= !seen.isEmpty();
+        if (isReached() || seen.stream().anyMatch(one -> one.address().equals(advertised.ip()))) {
+            agree(heard || mesh.isAlone() ? PERIOD : AFTER_AGREEMENT);
+            return;
+        }
+        // These members cannot answer at the advertised address. If they went on hearing this host, they would take no
+        // detour.
+        mesh.closeHidden();
+        result.accept(seen.stream()
+                .filter(one -> one.address().isPublic())
+                .map(one -> new Finding(one.address(), one.member(), one.byTcp() && one.port() == advertised.port()))
+                .filter(one -> one.reached || site.nat().isPresent() || mesh.isAlone())
+                .max(Comparator.comparing(Finding::reached)));
+        mesh.after(retry, this::check);
+        retry = Collections.min(List.of(retry.multipliedBy(2), LONGEST_RETRY));
+    }
+
+    private void agree(Duration pause) {
+        retry = FIRST;
+        result.accept(Optional.empty());
+        mesh.after(pause, this::check);
+    }
+}

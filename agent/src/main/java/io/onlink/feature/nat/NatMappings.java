@@ -1,0 +1,205 @@
+package io.onlink.feature.nat;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Placeholder;
+import io.onlink.core.mesh.SharedNat;
+import io.onlink.core.mesh.claim.PeerView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Where gossip goes if a host is behind shared NAT. Such a host keeps a mapping in its NAT for each public member, and those members
+ * answer where its packets come from. Other pairs have no direct path, and need a public member as the helper of a detour.
+ *
+ * <p>Of the driver's thread, except {@link #source}.
+ *
+ * <p>A pair without a direct path sends every frame through one public member, and a repeated frame through up to three. The usual
+ * search for a helper would begin too late, so living hosts would be declared dead. A member with only a private address is tried
+ * directly first, because a VPN may lead there.
+ */
+final class NatMappings {
+    /** Between two rounds of keepalives, in nanoseconds. */
+    private static final long ROUND = TimeUnit.SECONDS.toNanos(1);
+
+    /** The maximum number of keepalives in a round, and of members that get them. So each mapping is used every 16 s at least. */
+    private static final int PER_ROUND = 8;
+
+    private static final int MAX_KEPT = 128;
+
+    /** Many routers forget an unused mapping after 30 s. */
+    private static final long LIFETIME = TimeUnit.SECONDS.toNanos(25);
+
+    private record Source(Contact from, long at) {}
+
+    private final Advertisement self;
+    private final PrivateAddresses near;
+    private final LongFunction<Optional<Advertisement>> runs;
+    private final LongSupplier clock;
+
+    /** By boot id, the oldest first. */
+    private final Map<Long, Source> sources = new LinkedHashMap<>();
+
+    /** The runs among them that are answered there. A run that was declared dead has no advertisement that says so. */
+    private final Set<Long> translated = new HashSet<>();
+
+    /** Also those of members that have died. At most the 65,536 addresses of the range. */
+    private final Set<Ipv4> placeholders = new HashSet<>();
+
+    /** The members that get keepalives. All hosts choose the same ones. */
+    private List<Advertisement> kept = List.of();
+
+    private int turn;
+
+    /** {@code runs} gives the localized advertisement of the present member with a boot id. */
+    NatMappings(
+            Advertisement self, PrivateAddresses near, LongFunction<Optional<Advertisement>> runs, LongSupplier clock) {
+        this.self = self;
+        this.near = near;
+        this.runs = runs;
+        this.clock = clock;
+    }
+
+    /** Takes each new advertisement, and returns {@link Site#localize}. */
+    Advertisement learn(Advertisement claim) {
+        // Version 0.3.0 stores its peers without the feature.
+        if (claim.isBehindSharedNat()
+                || (Placeholder.RANGE.contains(claim.publicIp())
+                        && !claim.privateIp().equals(claim.publicIp())
+                        && claim.key().map(Placeholder::of).equals(Optional.of(claim.publicIp())))) {
+            placeholders.add(claim.publicIp());
+        } else {
+            placeholders.remove(claim.publicIp());
+        }
+        return near.learn(claim);
+    }
+
+    boolean isPlaceholder(Contact place) {
+        return placeholders.contains(place.ip());
+    }
+
+    /** A frame has come straight from this address. */
+    synchronized void heard(Contact from) {
+        long now = clock.getAsLong();
+        sources.remove(from.boot());
+        sources.put(from.boot(), new Source(from, now));
+        Iterator<Source> oldest = sources.values().iterator();
+        for (Source one = oldest.next();
+                now - one.at >= LIFETIME || sources.size() > PeerView.MAX_MEMBERS;
+                one = oldest.next()) {
+            oldest.remove();
+            translated.remove(one.from.boot());
+        }
+    }
+
+    /** Where the packets of a run have come from lately. Any thread. */
+    synchronized Optional<Contact> source(long boot) {
+        return Optional.ofNullable(sources.get(boot))
+                .filter(source -> clock.getAsLong() - source.at < LIFETIME)
+                .map(Source::from);
+    }
+
+    /** Where packets for the address in a member's record go. Empty if there is no direct path. */
+    Optional<Contact> of(Contact member) {
+        boolean inRange = Placeholder.RANGE.contains(member.ip());
+        if (member.boot() == 0 || !(inRange || self.isBehindSharedNat())) {
+            return Optional.of(near.of(member)).filter(place -> !isPlaceholder(place));
+        }
+        Advertisement run = runs.apply(member.boot()).orElse(null);
+        if (run == null) {
+            // Without an advertisement, any address in the range may be a placeholder.
+            return inRange ? throughNat(member) : Optional.of(near.of(member));
+        }
+        return of(run, near.of(member));
+    }
+
+    /** The same for the address that a member has signed. No other member can change it, unless it is a placeholder. */
+    Optional<Contact> signed(Advertisement run) {
+        return of(run, new Contact(run.gossipIp(), run.gossipPort(), run.boot()));
+    }
+
+    private Optional<Contact> of(Advertisement run, Contact usual) {
+        if (run.hasPlaceholder()) {
+            return throughNat(usual);
+        }
+        return SharedNat.between(self, run).needsRelay() ? Optional.empty() : Optional.of(usual);
+    }
+
+    private Optional<Contact> throughNat(Contact advertised) {
+        Optional<Contact> source = source(advertised.boot());
+        source.filter(place -> !place.equals(near.of(advertised))).ifPresent(place -> translated.add(place.boot()));
+        return source;
+    }
+
+    /** Whether this run has to open the connections for long frames. Ask after {@link #of}. */
+    boolean callsBack(long boot) {
+        return translated.contains(boot);
+    }
+
+    /** Takes the live members. Returns some that need their first keepalive. */
+    List<Advertisement> update(List<Advertisement> alive) {
+        if (placeholders.isEmpty() && !self.isBehindSharedNat()) {
+            return List.of();
+        }
+        List<Advertisement> outside = alive.stream()
+                .filter(run -> !run.isBehindSharedNat() && !run.subnets().isEmpty())
+                .toList();
+        boolean anyPublic = outside.stream().anyMatch(run -> run.publicIp().isPublic());
+        Set<Long> before = kept.stream().map(Advertisement::boot).collect(Collectors.toSet());
+        kept = outside.stream()
+                .filter(run -> !anyPublic || run.publicIp().isPublic())
+                .sorted(Comparator.comparing((Advertisement run) -> !canHelp(run))
+                        .thenComparing(Advertisement::name))
+                .limit(MAX_KEPT)
+                .toList();
+        return kept.stream()
+                .filter(run -> self.isBehindSharedNat() && !before.contains(run.boot()))
+                .limit(PER_ROUND)
+                .toList();
+    }
+
+    private static boolean canHelp(Advertisement run) {
+        return run.features().contains(Feature.KNOWS_SHARED_NAT)
+                && run.features().contains(Feature.DETOURS);
+    }
+
+    /** In nanoseconds. An overloaded agent waits longer, unless its mappings would expire. */
+    long untilNextRound(long overloadDelay) {
+        int rounds = Math.max(1, (kept.size() + PER_ROUND - 1) / PER_ROUND);
+        return Math.min(ROUND + overloadDelay, ROUND * MAX_KEPT / PER_ROUND / rounds);
+    }
+
+    /** The members that get a keepalive in this round. */
+    List<Advertisement> nextRound() {
+        List<Advertisement> due = new ArrayList<>();
+        while (due.size() < Math.min(PER_ROUND, kept.size())) {
+            turn = (turn + 1) % kept.size();
+            due.add(kept.get(turn));
+        }
+        return due;
+    }
+
+    /** The boot ids of the members that reach all hosts behind shared NAT. The member that was heard last is first. */
+    synchronized List<Long> helpers() {
+        long now = clock.getAsLong();
+        return kept.stream()
+                .filter(NatMappings::canHelp)
+                .map(Advertisement::boot)
+                .sorted(Comparator.comparingLong(
+                        boot -> sources.containsKey(boot) ? now - sources.get(boot).at : LIFETIME))
+                .toList();
+    }
+}

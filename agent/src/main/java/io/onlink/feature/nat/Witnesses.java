@@ -1,0 +1,93 @@
+package io.onlink.feature.nat;
+
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.GossipSettings;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.RejoinPlaces;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.transport.GossipSockets;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.mesh.Advertisement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the members that an {@link AddressCheck} asks, and connects it to the sockets.
+ *
+ * <p>It normally asks only members with a node key. If it hears no public member, it also asks seeds of unknown versions, which may
+ * count the frame as rejected.
+ */
+record Witnesses(GossipSettings settings, GossipSockets sockets, Membership membership) implements AddressCheck.Mesh {
+    private static final int MAX_ASKED = 3;
+
+    /** Many addresses of a host that hears no member may be out of date. */
+    private static final int MAX_ASKED_ALONE = 16;
+
+    @Override
+    public List<Contact> witnesses() {
+        List<Advertisement> alive = membership.alive();
+        List<Contact> live =
+                alive.stream().filter(this::canAnswer).map(RejoinPlaces::of).toList();
+        // The members outside may be lost for the very reason that the address has changed.
+        Stream<Contact> known =
+                live.isEmpty() && (alive.isEmpty() || settings.site().nat().isPresent())
+                        ? unheard(alive)
+                        : live.stream();
+        List<Contact> all = known.distinct().collect(Collectors.toCollection(ArrayList::new));
+        Collections.shuffle(all);
+        return all.stream().limit(alive.isEmpty() ? MAX_ASKED_ALONE : MAX_ASKED).toList();
+    }
+
+    private Stream<Contact> unheard(List<Advertisement> alive) {
+        Set<Contact> unfit = Stream.concat(alive.stream(), settings.remembered().stream())
+                .filter(node -> !canAnswer(node))
+                .map(RejoinPlaces::of)
+                .collect(Collectors.toSet());
+        return membership.places().stream().filter(place -> place.ip().isPublic() && !unfit.contains(place));
+    }
+
+    /** Agents without a node key do not know the question. */
+    private boolean canAnswer(Advertisement node) {
+        return node.key().isPresent() && node.nodeIp().isPublic() && !node.isBehindSharedNat();
+    }
+
+    @Override
+    public boolean isAlone() {
+        return membership.isAlone();
+    }
+
+    @Override
+    public boolean isOutside(Set<Ipv4> addresses) {
+        return membership.alive().stream()
+                .anyMatch(node -> addresses.contains(node.gossipIp())
+                        && !node.attachment()
+                                .site()
+                                .network()
+                                .equals(settings.site().network()));
+    }
+
+    @Override
+    public void ask(Contact member) {
+        sockets.send(member, FrameType.WHERE, new byte[0]);
+    }
+
+    @Override
+    public void hideSender(boolean hide) {
+        sockets.transport.sessions.hideSender(hide);
+    }
+
+    @Override
+    public void closeHidden() {
+        sockets.transport.sessions.closeHidden();
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+        var unused = sockets.schedule(task, delay.toNanos());
+    }
+}

@@ -1,0 +1,119 @@
+package io.onlink.feature.report;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.onlink.base.config.Setting;
+import io.onlink.core.status.Report;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Converts reports to protobuf ({@code onlink/v1/report.proto}) and back. An instance decodes for one thread. */
+public final class ReportCodec {
+    private static final int MAX_SETTINGS = 64;
+    private static final int MAX_BOOTS = 1024;
+    private static final int FIXED_BYTES = 8 * 1024;
+    private static final int PATH_BYTES = 512;
+    private static final Pattern SEPARATOR = Pattern.compile("=|: ");
+
+    /** Thousands of nodes have the same settings. */
+    private final Map<String, Map<String, String>> settings = new HashMap<>();
+
+    /** The longest report with this many paths, in bytes. */
+    public static int maxBytes(int paths) {
+        return FIXED_BYTES + paths * PATH_BYTES;
+    }
+
+    public static byte[] encode(Report report) {
+        var message = io.onlink.proto.v1.Report.newBuilder()
+                .setProblems(report.problems())
+                .setProblemCode(report.problemCode())
+                .setProblem(report.problem())
+                .setSettings(report.settings().entrySet().stream()
+                        .map(one -> line(one.getKey(), one.getValue()))
+                        .collect(Collectors.joining("\n")))
+                .setPeers(report.peers())
+                .setReached(report.reached())
+                .setEncrypted(report.encrypted())
+                .setAllPaths(report.allPaths())
+                .setBadPaths(report.badPaths())
+                .setRelayed(report.relayed());
+        report.paths()
+                .forEach(path -> message.addPaths(io.onlink.proto.v1.PeerPath.newBuilder()
+                        .setPeer(path.peer())
+                        .setVerdict(path.verdict())
+                        .setUp(path.up())
+                        .setCarrier(path.carrier())
+                        .setText(path.text())));
+        return message.build().toByteArray();
+    }
+
+    /**
+     * Agents up to version 0.6.0 read only 24 lines, and show different values of any key as a mistake. They skip a
+     * line without an equals sign, so a value that may vary gets a colon.
+     */
+    private static String line(String key, String value) {
+        return key + (Setting.mayVary(key) || key.equals(Report.TOKENS) ? ": " : "=") + value;
+    }
+
+    /** Empty if it is malformed, or has more than {@code maxPaths} paths. */
+    public Optional<Report> decode(byte[] bytes, int maxPaths) {
+        try {
+            return Optional.of(io.onlink.proto.v1.Report.parseFrom(bytes))
+                    .filter(message -> message.getPathsCount() <= maxPaths)
+                    .map(this::report);
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    public static byte[] encodeBoots(Collection<Long> boots) {
+        ByteBuffer bytes = ByteBuffer.allocate(boots.size() * Long.BYTES);
+        boots.forEach(bytes::putLong);
+        return bytes.array();
+    }
+
+    /** At most as many as gossip remembers. */
+    public static Stream<Long> decodeBoots(byte[] bytes) {
+        return Stream.generate(ByteBuffer.wrap(bytes)::getLong).limit(Math.min(MAX_BOOTS, bytes.length / Long.BYTES));
+    }
+
+    private Report report(io.onlink.proto.v1.Report message) {
+        return new Report(
+                count(message.getProblems()),
+                message.getProblemCode(),
+                message.getProblem(),
+                settings.computeIfAbsent(message.getSettings(), ReportCodec::settings),
+                count(message.getPeers()),
+                count(message.getReached()),
+                count(message.getEncrypted()),
+                message.getPathsList().stream()
+                        .map(path -> new Report.PeerPath(
+                                path.getPeer(), path.getVerdict(), path.getUp(), path.getCarrier(), path.getText()))
+                        .toList(),
+                message.getAllPaths(),
+                count(message.getBadPaths()),
+                message.getRelayed());
+    }
+
+    private static int count(int unsigned) {
+        return unsigned < 0 ? Integer.MAX_VALUE : unsigned;
+    }
+
+    private static Map<String, String> settings(String lines) {
+        Map<String, String> values = new LinkedHashMap<>();
+        lines.lines()
+                .map(line -> SEPARATOR.split(line, 2))
+                .filter(parts -> parts.length == 2)
+                .limit(MAX_SETTINGS)
+                .forEach(parts -> values.put(
+                        Report.clipped(parts[0], Report.MAX_WORD), Report.clipped(parts[1], Report.MAX_TEXT)));
+        return Collections.unmodifiableMap(values);
+    }
+}

@@ -1,0 +1,290 @@
+package io.onlink.feature.report;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import io.onlink.base.crypto.TokenBucket;
+import io.onlink.base.message.Attempt;
+import io.onlink.base.message.Round;
+import io.onlink.base.thread.InputFaults;
+import io.onlink.base.thread.Worker;
+import io.onlink.core.gossip.transport.Messenger;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.status.Report;
+import io.onlink.proto.v1.Reply;
+import io.onlink.proto.v1.Request;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Asks other agents for a page and answers them, in the sealed sessions of gossip ({@code onlink/v1/report.proto}). Any thread; pages are
+ * rendered on a thread of their own.
+ *
+ * <p>Atomix's {@code ClusterCommunicationService} leaves the matching of replies and timeouts to the transport, so it would only add
+ * an adapter to this class.
+ */
+public final class Requests implements AutoCloseable {
+    /** How long replies are awaited. A command has to end within 3 s. */
+    public static final Duration PATIENCE = Duration.ofMillis(1900);
+
+    /** Longest page, in bytes. */
+    public static final int MAX_BYTES = 512 * 1024;
+
+    /** Requests that this agent answers in a second, and at once after a pause. One member gets half of each. */
+    static final int RATE = 10;
+
+    static final int BURST = 30;
+
+    /** The maximum number of calls of {@link #ask} at a time. */
+    static final int MAX_ROUNDS = 4;
+
+    /** The maximum number of bytes that the answers of one call have together. Later ones count as too large. */
+    static final int MAX_ROUND_BYTES = 6 << 20;
+
+    private static final int MAX_FIELDS = 16;
+    private static final int MAX_ASKERS = 64;
+
+    /** 7,500 requests a second: the replies must fit into the socket's buffer. Four attempts fill {@link #PATIENCE}. */
+    private static final Round.Pace PACE = new Round.Pace(150, Duration.ofMillis(600), 4);
+
+    private final Sender sender;
+    private final Function<Question, byte[]> pages;
+    private final Worker worker = new Worker("onlink-requests");
+    private final Worker renderer = new Worker("onlink-replies");
+    private final Semaphore waiting = new Semaphore(BURST);
+    private final Map<Long, Call> calls = new ConcurrentHashMap<>();
+    private final AtomicLong lastId = new AtomicLong();
+
+    /** These three belong to the thread of gossip. */
+    private final Map<Long, TokenBucket> askers = new HashMap<>();
+
+    private final TokenBucket answers = new TokenBucket(RATE, BURST, System.nanoTime());
+
+    private final TokenBucket refusals = new TokenBucket(10 * RATE, 10 * BURST, System.nanoTime());
+
+    /** What can be asked for. The codes are part of the wire format. */
+    public enum Page {
+        /** A {@link io.onlink.core.status.Report}, see {@link ReportCodec}. */
+        REPORT(0),
+        STATUS(1),
+        STATUS_TABLE(2),
+        STATUS_JSON(3),
+        VERDICT(4),
+        /** The boot ids of the runs that have left in the last hour, 8 bytes each. */
+        LEFT(5),
+        /** The peers whose agents are silent, a line each. Agents up to 0.6.0 answer {@link Outcome#UNKNOWN}. */
+        SILENT(6);
+
+        final int code;
+
+        Page(int code) {
+            this.code = code;
+        }
+    }
+
+    /** {@code maxPaths} is the most paths that a report may list. */
+    public record Question(Page page, int maxPaths) {}
+
+    /** What came of a request. The codes are part of the wire format. */
+    public enum Outcome {
+        OK(0),
+        BUSY(1),
+        TOO_LARGE(2),
+        UNKNOWN(3);
+
+        final int code;
+
+        Outcome(int code) {
+            this.code = code;
+        }
+    }
+
+    /** A reply. The body is untrusted, and empty unless the outcome is {@link Outcome#OK}. */
+    @SuppressWarnings("ArrayRecordComponent") // neither compared nor changed
+    public record Answer(Outcome outcome, byte[] body) {}
+
+    /** {@link Messenger#send}. */
+    public interface Sender {
+        void send(long boot, FrameType type, byte[] payload, Attempt attempt);
+    }
+
+    /** {@code pages} renders the pages of this agent. */
+    public Requests(Sender sender, Function<Question, byte[]> pages) {
+        this.sender = sender;
+        this.pages = pages;
+    }
+
+    /** From now on it gets the requests and replies that arrive. */
+    public void listen(Messenger messenger) {
+        messenger.listen(FrameType.REQUEST, (from, boot, payload) -> request(boot, payload));
+        messenger.listen(FrameType.REPLY, (from, boot, payload) -> reply(boot, payload));
+    }
+
+    /**
+     * Asks these runs, which must advertise {@code Feature.REPORTS}.
+     *
+     * @return the answers by boot id, when all have come or after {@link #PATIENCE}; empty if too many calls are under way
+     */
+    public synchronized Optional<CompletionStage<Map<Long, Answer>>> ask(Collection<Long> boots, Question question) {
+        if (calls.size() >= MAX_ROUNDS) {
+            return Optional.empty();
+        }
+        Call call = new Call(lastId.incrementAndGet(), boots, question);
+        calls.put(call.id, call);
+        worker.execute(call::step);
+        return Optional.of(call.result);
+    }
+
+    /** Returns false if the message is malformed. */
+    boolean request(long boot, byte[] payload) {
+        Request request;
+        try {
+            request = Request.parseFrom(checked(payload));
+        } catch (IOException e) {
+            return false;
+        }
+        long now = System.nanoTime();
+        if (askers.size() >= MAX_ASKERS && !askers.containsKey(boot)) {
+            askers.clear();
+        }
+        TokenBucket own = askers.computeIfAbsent(boot, any -> new TokenBucket(RATE / 2, BURST / 2, now));
+        if (own.take(now) && answers.take(now) && waiting.tryAcquire()) {
+            long id = request.getId();
+            int page = request.getPage();
+            int maxPaths = (int) Math.min(Integer.toUnsignedLong(request.getMaxPaths()), Report.MAX_PATHS);
+            renderer.execute(() -> {
+                waiting.release();
+                answer(boot, id, page, maxPaths);
+            });
+        } else if (refusals.take(now)) {
+            send(boot, request.getId(), Outcome.BUSY, ByteString.EMPTY);
+        }
+        return true;
+    }
+
+    /** Protobuf makes an object of each unknown field, so a frame full of them would exhaust the heap. */
+    public static byte[] checked(byte[] payload) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(payload);
+        for (int fields = 1, tag = in.readTag(); tag != 0; fields++, tag = in.readTag()) {
+            if (fields > MAX_FIELDS || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
+                throw new IOException("too many fields");
+            }
+            in.skipField(tag);
+        }
+        return payload;
+    }
+
+    private void answer(long boot, long id, int number, int maxPaths) {
+        Optional<Page> known =
+                Stream.of(Page.values()).filter(page -> page.code == number).findFirst();
+        if (known.isEmpty()) {
+            send(boot, id, Outcome.UNKNOWN, ByteString.EMPTY);
+            return;
+        }
+        try {
+            byte[] page = pages.apply(new Question(known.get(), maxPaths));
+            boolean fits = page.length <= MAX_BYTES;
+            send(boot, id, fits ? Outcome.OK : Outcome.TOO_LARGE, fits ? ByteString.copyFrom(page) : ByteString.EMPTY);
+        } catch (RuntimeException fault) {
+            InputFaults.GOSSIP.dropped("a request for a page", fault);
+        }
+    }
+
+    private void send(long boot, long id, Outcome outcome, ByteString body) {
+        Reply reply = Reply.newBuilder()
+                .setId(id)
+                .setOutcome(outcome.code)
+                .setBody(body)
+                .build();
+        sender.send(boot, FrameType.REPLY, reply.toByteArray(), Attempt.REPLY);
+    }
+
+    /** Returns false if the message is malformed. A reply that comes too late is not. */
+    boolean reply(long boot, byte[] payload) {
+        Reply reply;
+        try {
+            reply = Reply.parseFrom(checked(payload));
+        } catch (IOException e) {
+            return false;
+        }
+        Call call = calls.get(reply.getId());
+        return call == null || call.take(boot, reply);
+    }
+
+    @Override
+    public void close() {
+        worker.close();
+        renderer.close();
+    }
+
+    /** One call of {@link #ask}. */
+    private final class Call {
+        final long id;
+        final CompletableFuture<Map<Long, Answer>> result = new CompletableFuture<>();
+
+        private final long start = System.nanoTime();
+
+        private final int maxBytes;
+        private final Map<Long, Answer> answered = new ConcurrentHashMap<>();
+        private final Round<Long> round;
+
+        /** Of the answers so far. Belongs to the thread of gossip. */
+        private int bytes;
+
+        Call(long id, Collection<Long> boots, Question question) {
+            this.id = id;
+            byte[] request = Request.newBuilder()
+                    .setId(id)
+                    .setPage(question.page.code)
+                    .setMaxPaths(question.maxPaths)
+                    .build()
+                    .toByteArray();
+            this.maxBytes = question.page == Page.REPORT ? ReportCodec.maxBytes(question.maxPaths) : MAX_BYTES;
+            this.round =
+                    new Round<>(boots, PACE, (boot, attempt) -> sender.send(boot, FrameType.REQUEST, request, attempt));
+        }
+
+        boolean take(long boot, Reply reply) {
+            if (reply.getBody().size() > maxBytes) {
+                return false;
+            }
+            Outcome outcome = Stream.of(Outcome.values())
+                    .filter(known -> known.code == reply.getOutcome())
+                    .findFirst()
+                    .orElse(Outcome.UNKNOWN);
+            if (round.awaits(boot)) {
+                ByteString body = outcome == Outcome.OK ? reply.getBody() : ByteString.EMPTY;
+                boolean fits = bytes + body.size() <= MAX_ROUND_BYTES;
+                bytes += fits ? body.size() : 0;
+                answered.put(
+                        boot,
+                        fits ? new Answer(outcome, body.toByteArray()) : new Answer(Outcome.TOO_LARGE, new byte[0]));
+                if (outcome != Outcome.BUSY) {
+                    round.answered(boot);
+                }
+            }
+            return true;
+        }
+
+        void step() {
+            long now = System.nanoTime();
+            if (now - start < PATIENCE.toNanos() && round.tick(now)) {
+                worker.after(Round.TICK, this::step);
+            } else {
+                calls.remove(id);
+                result.complete(Map.copyOf(answered));
+            }
+        }
+    }
+}

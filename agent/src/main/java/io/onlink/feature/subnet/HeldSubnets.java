@@ -1,0 +1,146 @@
+package io.onlink.feature.subnet;
+
+import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Reservations;
+import io.onlink.core.mesh.Reservations.Held;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.ReservedSubnets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * This class decides which subnets' owners this agent reports to a host that is choosing its subnet. It covers subnets
+ * that their owners do not advertise now: the subnets of peers whose agents gossip no longer hears, the subnets
+ * reserved for unreachable hosts, and the subnets that the choosing host had before.
+ */
+public final class HeldSubnets {
+    private final Supplier<ReservedSubnets> reserved;
+    private final Function<NodeName, List<Prefix>> lastSubnets;
+
+    /**
+     * This map has, by host, the id of each agent process that has found no free subnet for its own host, and whose
+     * version does not know that subnets are reserved for unreachable hosts.
+     */
+    private final Map<NodeName, Long> foundNothing = new HashMap<>();
+
+    HeldSubnets(HostRegister register) {
+        this.reserved = register::reserved;
+        this.lastSubnets = register::lastSubnets;
+    }
+
+    /** Creates an instance whose reserved subnets never change, for an agent that is still choosing its own subnet. */
+    public HeldSubnets(ReservedSubnets reserved) {
+        this.reserved = () -> reserved;
+        this.lastSubnets = name -> List.of();
+    }
+
+    /**
+     * Handles the advertisement {@code now} of a peer that owns no subnet. If the peer asked for a subnet in {@code
+     * before} and asks for none in {@code now}, it has found no free subnet. If the peer's Onlink release also predates
+     * the reservation of subnets for unreachable hosts, this agent lets the peer take a reserved subnet.
+     */
+    void claimsNothing(Advertisement before, Advertisement now) {
+        if (!now.features().contains(Feature.KNOWS_RESERVATIONS)
+                && before.reservations().wanted().isPresent()
+                && now.reservations().wanted().isEmpty()) {
+            foundNothing.put(now.name(), before.boot());
+        }
+    }
+
+    void forgetSearch(NodeName name) {
+        foundNothing.remove(name);
+    }
+
+    /**
+     * Returns the pairs of subnet and owner that this agent must gossip, so that a host that is choosing a subnet
+     * avoids the subnets of other hosts and can take its own previous subnet again.
+     *
+     * @param silent the owners of subnets that gossip does not show: peers whose agents are not heard, and hosts whose
+     *     choice of a subnet this agent has acknowledged
+     * @param told the pairs of subnet and owner that this agent gossips already
+     */
+    public List<Held> toTell(Supplier<Stream<Advertisement>> alive, Supplier<Stream<Peer>> silent, List<Held> told) {
+        List<Held> held = new ArrayList<>();
+        List<Held> onlyReserved = new ArrayList<>();
+        List<Held> ahead = new ArrayList<>();
+        for (Advertisement node : alive.get()
+                .filter(one -> one.reservations().wanted().isPresent())
+                .toList()) {
+            Prefix wanted = node.reservations().wanted().orElseThrow();
+            List<Held> expected = reservedFor(node);
+            earlierSubnets(node, expected).stream()
+                    .filter(subnet -> subnet.family() == wanted.family() && !subnet.equals(wanted))
+                    .forEach(subnet -> held.add(new Held(node.name(), subnet)));
+            silent.get()
+                    .filter(peer -> !peer.name().equals(node.name()))
+                    .forEach(peer -> peer.subnets().stream()
+                            .filter(node.reservations()::wants)
+                            .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
+            if (onlyReserved.addAll(inTheWay(node, expected))) {
+                // A host that is refused a subnet tries higher addresses next. So this agent also tells that host which
+                // higher subnets are reserved, and for whom.
+                expected.stream()
+                        .filter(one -> one.subnet().compareTo(wanted) > 0)
+                        .sorted(Comparator.comparing(Held::subnet))
+                        .limit(Reservations.MAX_HELD - 1)
+                        .forEach(ahead::add);
+            }
+        }
+        // This agent need not start to report who owns a subnet if another member reports the same already.
+        return Stream.of(held, onlyReserved, ahead)
+                .flatMap(List::stream)
+                .filter(one -> told.contains(one)
+                        || alive.get()
+                                .noneMatch(node -> node.reservations().held().contains(one)))
+                .distinct()
+                .limit(Reservations.MAX_HELD)
+                .toList();
+    }
+
+    /**
+     * Returns whether this agent objects to the subnet that the host {@code chooser} asks for. It objects if that
+     * subnet is reserved for another host, or if {@code chooser} had a different subnet before.
+     */
+    public boolean objectsTo(Advertisement chooser) {
+        List<Held> expected = reservedFor(chooser);
+        List<Prefix> before = earlierSubnets(chooser, expected);
+        Optional<Prefix> wanted = chooser.reservations().wanted();
+        boolean wantsEarlierSubnet = wanted.isPresent() && before.contains(wanted.get());
+        return !inTheWay(chooser, expected).isEmpty() || (!before.isEmpty() && !wantsEarlierSubnet);
+    }
+
+    private List<Held> reservedFor(Advertisement chooser) {
+        return Long.valueOf(chooser.boot()).equals(foundNothing.get(chooser.name()))
+                ? List.of()
+                : reserved.get().heldFor(chooser);
+    }
+
+    private List<Prefix> earlierSubnets(Advertisement chooser, List<Held> expected) {
+        List<Prefix> last = lastSubnets.apply(chooser.name());
+        if (!last.isEmpty()) {
+            return last;
+        }
+        return expected.stream()
+                .filter(one -> one.owner().equals(chooser.name()))
+                .map(Held::subnet)
+                .toList();
+    }
+
+    private static List<Held> inTheWay(Advertisement chooser, List<Held> expected) {
+        return expected.stream()
+                .filter(one -> !one.owner().equals(chooser.name())
+                        && chooser.reservations().wants(one.subnet()))
+                .toList();
+    }
+}

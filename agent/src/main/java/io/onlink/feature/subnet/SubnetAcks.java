@@ -1,0 +1,90 @@
+package io.onlink.feature.subnet;
+
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.Peer;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides which of the nodes that choose a subnet get an acknowledgement from this node; see {@link SubnetChoice}.
+ *
+ * <p>This node acknowledges no subnet that a second host claims or wants. So two choosers that have not heard of each other
+ * cannot both get its acknowledgement. An acknowledgement is sent once. If it is lost, the chooser waits for its timer.
+ *
+ * <p>A node that is choosing itself acknowledges too.
+ */
+public final class SubnetAcks {
+    /** In a larger mesh, a chooser would need a handshake with too many members at once. */
+    public static final int MAX_PEERS = 128;
+
+    private List<Advertisement> acknowledged = List.of();
+    private Set<Conflict> told = Set.of();
+
+    /** A chooser, and the host to which it has to give way. */
+    public record Conflict(Advertisement chooser, Advertisement winner) {}
+
+    /**
+     * The choosers to acknowledge now. Call it only when this node knows the whole mesh.
+     *
+     * @param peers the latest run of each other host, silent hosts included
+     * @param objects whether this node has another reason against a chooser's subnet
+     */
+    public List<Advertisement> due(
+            Advertisement self, Collection<Advertisement> peers, Predicate<Advertisement> objects) {
+        List<Advertisement> before = acknowledged;
+        acknowledged = peers.size() > MAX_PEERS
+                ? List.of()
+                : peers.stream()
+                        .filter(chooser -> chooser.reservations().wanted().isPresent()
+                                && chooser.features().contains(Feature.AWAITS_ACKNOWLEDGEMENTS))
+                        .filter(chooser -> before.contains(chooser)
+                                || !(competes(self, chooser)
+                                        || peers.stream().anyMatch(other -> competes(other, chooser))
+                                        || objects.test(chooser)))
+                        .toList();
+        return acknowledged.stream()
+                .filter(chooser -> !before.contains(chooser))
+                .toList();
+    }
+
+    /** The acknowledged choosers, with the subnets that they may have taken already. This node objects if another host wants one. */
+    public List<Peer> promised() {
+        return acknowledged.stream()
+                .map(chooser -> new Peer(
+                        chooser.name(),
+                        chooser.nodeIp(),
+                        chooser.reservations().wanted().stream().toList()))
+                .toList();
+    }
+
+    /**
+     * The new conflicts. Their choosers get the winner's record directly, because slow gossip may bring it only after their timers.
+     *
+     * @param peers as in {@link #due}
+     */
+    public List<Conflict> conflicts(Advertisement self, Collection<Advertisement> peers) {
+        Set<Conflict> before = told;
+        told = new LinkedHashSet<>();
+        for (Advertisement chooser : peers.size() > MAX_PEERS ? List.<Advertisement>of() : peers) {
+            if (chooser.reservations().wanted().isPresent()) {
+                Stream.concat(Stream.of(self), peers.stream())
+                        .filter(other -> competes(other, chooser)
+                                && (!other.subnets().isEmpty() || other.name().compareTo(chooser.name()) < 0))
+                        .findFirst()
+                        .ifPresent(winner -> told.add(new Conflict(chooser, winner)));
+            }
+        }
+        return told.stream().filter(conflict -> !before.contains(conflict)).toList();
+    }
+
+    private static boolean competes(Advertisement other, Advertisement chooser) {
+        return other.boot() != chooser.boot()
+                && Stream.concat(other.subnets().stream(), other.reservations().wanted().stream())
+                        .anyMatch(chooser.reservations()::wants);
+    }
+}
