@@ -7,7 +7,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.feature.grants.command.AuthorityCommand;
 import io.onlink.cli.admin.HostCommands;
 import io.onlink.cli.admin.InviteCommand;
-import io.onlink.cli.admin.KeyCommands;
+import io.onlink.feature.rotation.command.KeyCommands;
 import io.onlink.cli.admin.MonitoringCommand;
 import io.onlink.cli.admin.ReportCommand;
 import io.onlink.cli.admin.ResetCommand;

@@ -59,7 +59,7 @@ import io.onlink.feature.rotation.protocol.Self;
 import io.onlink.feature.services.LocalServices;
 import io.onlink.feature.services.Services;
 import io.onlink.feature.workload.Workloads;
-import io.onlink.host.preflight.AccessGap;
+import io.onlink.feature.boot.AccessGap;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.HiddenServers;
 import io.onlink.host.preflight.NodeIpWatch;

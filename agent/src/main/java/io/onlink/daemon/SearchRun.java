@@ -15,7 +15,7 @@ import io.onlink.feature.subnet.SubnetSearch;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.feature.subnet.AutoSubnet;
 import io.onlink.feature.workload.Workloads;
-import io.onlink.host.preflight.EarlyAccess;
+import io.onlink.feature.boot.EarlyAccess;
 import io.onlink.linux.model.KernelException;
 import java.util.List;
 import java.util.Optional;

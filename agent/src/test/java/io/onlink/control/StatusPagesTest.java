@@ -22,6 +22,7 @@ import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
 import io.onlink.feature.guard.rules.GuardCounts;
+import io.onlink.feature.path.PingPage;
 import io.onlink.feature.path.probe.Pings;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.workload.nft.NatScope;
 import io.onlink.feature.workload.nft.NatTable;
-import io.onlink.host.preflight.EarlyWorkloads;
+import io.onlink.feature.boot.EarlyWorkloads;
 import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;

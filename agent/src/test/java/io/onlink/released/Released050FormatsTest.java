@@ -11,7 +11,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.access.BootScript;
 import io.onlink.feature.names.ResolverFiles;
-import io.onlink.host.preflight.BootSettings;
+import io.onlink.feature.boot.BootSettings;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.names.ResolverFiles;
-import io.onlink.host.preflight.EarlyWorkloads;
+import io.onlink.feature.boot.EarlyWorkloads;
 import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Table;

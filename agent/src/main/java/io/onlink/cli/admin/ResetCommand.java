@@ -14,7 +14,7 @@ import io.onlink.command.client.Printout;
 import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.command.client.AgentWait;
 import io.onlink.cli.query.ExpectedHost;
-import io.onlink.command.system.Containers;
+import io.onlink.feature.workload.command.Containers;
 import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostSettings;
 import io.onlink.command.system.Programs;

@@ -10,7 +10,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.command.client.AgentClient;
-import io.onlink.command.system.Runtimes;
+import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.command.system.Service;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;

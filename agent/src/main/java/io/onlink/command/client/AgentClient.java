@@ -15,6 +15,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
 import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.rotation.command.job.KeyJob;
 import io.onlink.feature.services.Listing;
 import io.onlink.feature.services.command.ServiceFacts;
 import io.onlink.feature.workload.ContainerRuntime;

@@ -2,6 +2,7 @@ package io.onlink.command.system;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
+import io.onlink.feature.workload.command.DockerNetwork;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.onlink.Patience;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
+import io.onlink.feature.workload.command.Runtimes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

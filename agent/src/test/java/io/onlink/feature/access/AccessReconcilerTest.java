@@ -19,7 +19,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.state.NodeStateFile;
-import io.onlink.host.preflight.EarlyAccess;
+import io.onlink.feature.boot.EarlyAccess;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Route;
 import java.net.DatagramPacket;

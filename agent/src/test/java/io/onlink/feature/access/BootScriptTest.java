@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.Commands;
 import io.onlink.base.config.Config;
 import io.onlink.core.state.StateDirectory;
-import io.onlink.host.preflight.BootSettings;
+import io.onlink.feature.boot.BootSettings;
 import io.onlink.linux.Namespace;
 import java.nio.file.Files;
 import java.nio.file.Path;

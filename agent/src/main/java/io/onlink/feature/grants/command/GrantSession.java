@@ -6,7 +6,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.Answers;
-import io.onlink.command.client.KeyJob;
+import io.onlink.feature.rotation.command.job.KeyJob;
 import io.onlink.command.client.LiveStatus;
 import io.onlink.command.system.SettingsLock;
 import io.onlink.core.mesh.NodeName;

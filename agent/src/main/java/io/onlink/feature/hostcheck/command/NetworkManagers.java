@@ -1,11 +1,14 @@
-package io.onlink.command.system;
+package io.onlink.feature.hostcheck.command;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
-import io.onlink.feature.hostcheck.ManagerFiles;
-import io.onlink.feature.names.ResolverFiles;
+import io.onlink.command.system.HostFiles;
+import io.onlink.command.system.Programs;
+import io.onlink.command.system.Undo;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
+import io.onlink.feature.hostcheck.ManagerFiles;
+import io.onlink.feature.names.ResolverFiles;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;

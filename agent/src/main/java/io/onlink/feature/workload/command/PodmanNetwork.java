@@ -1,7 +1,12 @@
-package io.onlink.command.system;
+package io.onlink.feature.workload.command;
 
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.error.ExitException;
+import io.onlink.command.system.HostFiles;
+import io.onlink.command.system.Programs;
+import io.onlink.command.system.Service;
+import io.onlink.command.system.SettingsLock;
+import io.onlink.command.system.Undo;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkFiles;

@@ -1,7 +1,10 @@
-package io.onlink.command.system;
+package io.onlink.feature.hostcheck.command;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
+import io.onlink.command.system.HostFiles;
+import io.onlink.command.system.Programs;
+import io.onlink.command.system.Undo;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.Device;

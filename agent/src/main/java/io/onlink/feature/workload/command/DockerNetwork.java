@@ -1,7 +1,9 @@
-package io.onlink.command.system;
+package io.onlink.feature.workload.command;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
+import io.onlink.command.system.Programs;
+import io.onlink.command.system.Undo;
 import io.onlink.feature.workload.DockerScript;
 import io.onlink.feature.workload.Network;
 import java.nio.file.Files;

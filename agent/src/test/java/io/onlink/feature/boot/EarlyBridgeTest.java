@@ -1,4 +1,4 @@
-package io.onlink.host.preflight;
+package io.onlink.feature.boot;
 
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,6 +1,9 @@
-package io.onlink.command.system;
+package io.onlink.feature.hostcheck.command;
 
 import io.onlink.base.error.ExitException;
+import io.onlink.command.system.HostFiles;
+import io.onlink.command.system.Programs;
+import io.onlink.command.system.Undo;
 import io.onlink.core.status.Problem;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.onlink.cli.admin;
+package io.onlink.feature.rotation.command;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
@@ -10,7 +10,7 @@ import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
 import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentClient;
-import io.onlink.command.client.KeyJob;
+import io.onlink.feature.rotation.command.job.KeyJob;
 import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.feature.grants.command.GrantSession;
 import io.onlink.feature.grants.command.Granting;

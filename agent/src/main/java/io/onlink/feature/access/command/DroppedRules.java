@@ -1,4 +1,4 @@
-package io.onlink.cli.setup;
+package io.onlink.feature.access.command;
 
 import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.Config;

@@ -1,8 +1,9 @@
-package io.onlink.control;
+package io.onlink.feature.path;
 
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
+import io.onlink.control.StatusPage;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PathStatus;

@@ -1,6 +1,8 @@
-package io.onlink.command.client;
+package io.onlink.feature.rotation.command.job;
 
 import io.onlink.base.error.ExitException;
+import io.onlink.command.client.AgentClient;
+import io.onlink.command.client.Answers;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;

@@ -1,4 +1,4 @@
-package io.onlink.command.system;
+package io.onlink.feature.hostcheck.command;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Listen;

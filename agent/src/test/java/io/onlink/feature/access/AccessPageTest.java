@@ -1,4 +1,4 @@
-package io.onlink.control;
+package io.onlink.feature.access;
 
 import static io.onlink.feature.access.Policies.PEERS;
 import static io.onlink.feature.access.Policies.config;
@@ -9,7 +9,6 @@ import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.feature.access.Policies;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

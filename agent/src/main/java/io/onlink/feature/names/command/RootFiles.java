@@ -1,9 +1,9 @@
-package io.onlink.cli.query;
+package io.onlink.feature.names.command;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.cli.query.AgentCommands;
 import io.onlink.command.client.AgentClient;
-import io.onlink.command.system.ResolverService;
 import io.onlink.command.system.Service;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.ResolverFiles;

@@ -1,4 +1,4 @@
-package io.onlink.control;
+package io.onlink.feature.access;
 
 import io.onlink.base.config.AccessRule.Ports;
 import io.onlink.base.config.Config;
@@ -7,16 +7,13 @@ import io.onlink.base.http.Json;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
+import io.onlink.control.Explanation;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.access.AccessPolicy;
-import io.onlink.feature.access.Denial;
-import io.onlink.feature.access.Flow;
-import io.onlink.feature.access.Senders;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,9 @@
-package io.onlink.command.system;
+package io.onlink.feature.workload.command;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Tree;
+import io.onlink.command.system.HostFiles;
+import io.onlink.command.system.Programs;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.names.ResolverFiles;

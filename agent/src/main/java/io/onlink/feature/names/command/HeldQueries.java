@@ -1,6 +1,7 @@
-package io.onlink.command.system;
+package io.onlink.feature.names.command;
 
 import io.onlink.base.error.ExitException;
+import io.onlink.command.system.HostFiles;
 import io.onlink.feature.names.ResolverFiles;
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -1,4 +1,4 @@
-package io.onlink.control;
+package io.onlink.feature.rotation;
 
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Response;
@@ -6,7 +6,6 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Coordinator;
 import io.onlink.feature.rotation.protocol.Transcript;
 import java.util.LinkedHashMap;

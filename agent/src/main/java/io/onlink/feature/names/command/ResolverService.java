@@ -1,14 +1,18 @@
-package io.onlink.command.system;
+package io.onlink.feature.names.command;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.command.system.HostFiles;
+import io.onlink.command.system.Programs;
+import io.onlink.command.system.SettingsLock;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.names.ResolverHost;
 import io.onlink.feature.names.ServicesFile;
 import io.onlink.feature.workload.Network;
+import io.onlink.feature.workload.command.PodmanNetwork;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;

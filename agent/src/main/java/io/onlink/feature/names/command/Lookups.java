@@ -1,4 +1,4 @@
-package io.onlink.cli.query;
+package io.onlink.feature.names.command;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;

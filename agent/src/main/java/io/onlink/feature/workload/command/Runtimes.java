@@ -1,9 +1,11 @@
-package io.onlink.command.system;
+package io.onlink.feature.workload.command;
 
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
+import io.onlink.command.system.Programs;
+import io.onlink.command.system.Undo;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.ContainerRuntime;
