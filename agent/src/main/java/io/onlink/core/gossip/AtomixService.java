@@ -5,6 +5,7 @@ import io.atomix.cluster.ClusterMembershipEvent;
 import io.atomix.cluster.Member;
 import io.atomix.cluster.MemberId;
 import io.atomix.cluster.Node;
+import io.atomix.cluster.NodeId;
 import io.atomix.cluster.discovery.ManagedNodeDiscoveryService;
 import io.atomix.cluster.discovery.NodeDiscoveryEvent;
 import io.atomix.cluster.discovery.NodeDiscoveryEventListener;
@@ -34,25 +35,62 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Atomix's membership service on top of the {@link GossipDriver}. The driver decides which nodes are members, and this class keeps their list; the service passes each change on to its listener. Of the driver's thread.
+ * This class plugs Onlink's gossip into Atomix, as the protocol of Atomix's membership service.
+ *
+ * <p>Atomix's part is small. Its {@link DefaultClusterMembershipService} starts and stops the gossip, hands it the
+ * seeds from the discovery service, gives out the list of members, and passes each change on as an event. Everything
+ * on the network is Onlink's own: {@link io.onlink.core.gossip.swim.Swim} decides who is a member, and Atomix sends no
+ * packet.
+ *
+ * <p>Only the gossip thread uses the list of members. Any thread may start and stop the service.
  */
 final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, GroupMembershipEventListener>
         implements GroupMembershipProtocol {
     private final Member local;
     private final DefaultClusterMembershipService service;
-    private Map<Long, GossipMember> members = Map.of(); // by boot id
+    private final Protocol protocol;
 
-    AtomixService(Contact self, Consumer<ClusterMembershipEvent> changed) {
+ /** The key is the boot id. */
+ private Map<Long, GossipMember> members = Map.of();
+
+ /** The protocol is the gossip, as far as Atomix controls it. */
+ interface Protocol {
+   /** Opens the sockets, and contacts the seeds. {@code seeds} gives their present addresses at each call. */
+   void join(Supplier<List<Contact>> seeds) throws MembershipException;
+
+   /** Closes the sockets. It announces no leave, because a stopped agent keeps its routes. */
+   void stop();
+ }
+
+    AtomixService(Contact self, Seeds seeds, Protocol protocol, Consumer<ClusterMembershipEvent> changed) {
+ this.protocol = protocol;
         this.local = Member.builder()
                 .withId(GossipMember.id(self.boot()))
                 .withAddress(GossipMember.address(self))
                 .build();
         this.service = new DefaultClusterMembershipService(
-                local, Version.from("1.0.0"), new NoDiscovery(), new NoNetwork(), this);
+                local, Version.from("1.0.0"), new SeedDiscovery(seeds), new NoNetwork(), this);
         // Atomix would only log what a listener throws.
         service.addListener(event -> FatalErrors.run(() -> changed.accept(event)));
-        service.start().join();
-    }
+        }
+
+ /** Starts Atomix's service, which calls {@link Protocol#join}. */
+ void start() throws MembershipException {
+   try {
+     service.start().join();
+   } catch (CompletionException e) {
+     if (e.getCause() instanceof MembershipException cause) { throw cause; }
+     throw e;
+   }
+ }
+
+ /** Stops Atomix's service, which calls {@link Protocol#stop}. Returns false if the service did not run. */
+ boolean stop() {
+ boolean ran = service.isRunning();
+   // Atomix ends by removing a handler from its own messaging, which does not exist. Only that last step fails.
+   var unused = service.stop();
+ return ran;
+ }
 
     /** Replaces the members; this node is not among them. */
     void update(Collection<io.onlink.core.gossip.swim.Member> now, UnaryOperator<Advertisement> localize) {
@@ -113,11 +151,17 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
 
     @Override
     public CompletableFuture<Void> join(BootstrapService network, NodeDiscoveryService discovery, Member self) {
-        return CompletableFuture.completedFuture(null);
-    }
+   try {
+     protocol.join(() -> discovery.getNodes().stream().map(node -> ((SeedNode) node).contact).toList());
+     return CompletableFuture.completedFuture(null);
+   } catch (MembershipException e) {
+     return CompletableFuture.failedFuture(e);
+   }
+ }
 
-    @Override
-    public CompletableFuture<Void> leave(Member self) {
+ @Override
+ public CompletableFuture<Void> leave(Member self) {
+ protocol.stop();
         return CompletableFuture.completedFuture(null);
     }
 
@@ -126,13 +170,27 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         throw new UnsupportedOperationException("the driver has no settings of Atomix");
     }
 
-    /** The driver finds members by itself. */
-    private static final class NoDiscovery
+    /** A seed node is the address of a seed in Atomix's form. */
+ private static final class SeedNode extends Node {
+   final Contact contact;
+
+   SeedNode(Contact contact) {
+     super(NodeId.from(contact.ip() + ":" + contact.port()), GossipMember.address(contact));
+     this.contact = contact;
+   }
+ }
+
+ /** Atomix discovers the nodes of the seed list. */
+ private static final class SeedDiscovery
             extends AbstractListenerManager<NodeDiscoveryEvent, NodeDiscoveryEventListener>
             implements ManagedNodeDiscoveryService {
+ private final Seeds seeds;
+
+ SeedDiscovery(Seeds seeds) { this.seeds = seeds; }
+
         @Override
         public Set<Node> getNodes() {
-            return Set.of();
+            return seeds.endpoints().stream().map(SeedNode::new).collect(Collectors.toSet());
         }
 
         @Override
@@ -147,6 +205,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
 
         @Override
         public CompletableFuture<Void> stop() {
+ seeds.close();
             return CompletableFuture.completedFuture(null);
         }
     }

@@ -45,7 +45,7 @@ final class Confirmations {
     /** The pings under way, by their number. Each has what was returned with that number. */
     private final Map<Integer, List<Advertisement>> open = new HashMap<>();
 
-    /** {@code sources} is {@code NatMappings.source}. */
+    /** {@code sources} is {@link Addressing#source}. */
     Confirmations(
             GossipIo io,
             Site site,

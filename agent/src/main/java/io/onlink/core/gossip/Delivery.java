@@ -11,8 +11,6 @@ import io.onlink.core.gossip.wire.MalformedGossipException;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Placeholder;
-import io.onlink.feature.nat.NatMappings;
-import io.onlink.feature.nat.PrivateAddresses;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,22 +19,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to other members, and receives their messages. It chooses between the direct path and a {@link Detours detour}, and keeps
- * the mappings of a shared NAT open.
+ * The delivery sends messages to other members, and receives their messages. It asks {@link Addressing} for the direct
+ * path, and adds a {@link Detours detour} if there is none or if it seems to be broken.
  *
- * <p>Gossip has two addresses for each member. The address in the member's record has no signature, so another member can change it. The
- * address in the member's advertisement is signed. A host behind shared NAT signs only a placeholder, so messages for that host go to the
- * address from which its packets come.
+ * <p>Gossip has two addresses for each member. The address in the member's record has no signature, so another member
+ * can change it. The address in the member's advertisement is signed.
  *
- * <p>Public methods may be called on any thread. The other methods run on the thread of gossip.
+ * <p>Public methods may be called on any thread. The other methods run on the gossip thread.
  */
 public final class Delivery {
     private final GossipIo io;
     private final GossipSettings settings;
     private final Gossip gossip;
     private final Hearing hearing;
-    private final PrivateAddresses near;
-    private final NatMappings mappings;
+    
+ final Addressing addressing;
 
     /** Null unless this node advertises {@link Feature#DETOURS}. */
     private final @Nullable Detours detours;
@@ -73,14 +70,13 @@ public final class Delivery {
      */
     private record To(Contact member, Optional<Contact> direct, boolean copies) {}
 
-    Delivery(GossipSettings settings, GossipIo io, Gossip gossip, Hearing hearing, RandomGenerator random) {
+    Delivery(GossipSettings settings, GossipIo io, Addressing.Factory addresses, Gossip gossip, Hearing hearing, RandomGenerator random) {
         this.io = io;
         this.settings = settings;
         this.gossip = gossip;
         this.hearing = hearing;
-        this.near = new PrivateAddresses(settings.site());
-        this.mappings = new NatMappings(settings.self(), near, this::runOf, io::now);
-        this.detours = settings.self().features().contains(Feature.DETOURS)
+        this.addressing = addresses.create(settings.self(), this::runOf, io::now);
+this.detours = settings.self().features().contains(Feature.DETOURS)
                 ? new Detours(io::now, new Helpers(), random)
                 : null;
     }
@@ -89,37 +85,17 @@ public final class Delivery {
     void start(Runnable join) throws MembershipException {
         io.open(new Inbox());
         io.execute(() -> {
-            io.callsBack(mappings::callsBack);
-            settings.remembered().forEach(mappings::learn);
+            io.callsBack(addressing::callsBack);
+            settings.remembered().forEach(addressing::learn);
             join.run();
-            if (settings.self().isBehindSharedNat()) {
-                keepMappings();
-            }
+            addressing.start(io, member -> tell(member, new Message.Ping(0, List.of())), gossip::overloadDelay);
         });
     }
 
-    /** Takes each new advertisement, and returns it with the node IP that counts on this host. */
-    Advertisement learn(Advertisement claim) {
-        return mappings.learn(claim);
-    }
 
-    /** Takes the live members after each change. */
-    void members(List<Advertisement> alive) {
-        mappings.update(alive).forEach(this::keepAlive);
-    }
 
-    NatMappings mappings() {
-        return mappings;
-    }
 
-    PrivateAddresses near() {
-        return near;
-    }
 
-    /** See {@link Membership#sourceOf}. Any thread. */
-    Optional<Ipv4> sourceOf(long boot) {
-        return mappings.source(boot).map(Contact::ip);
-    }
 
     /** Sends a message of the membership protocol to the address in a record. Returns the bytes that went directly. */
     int gossip(Contact member, Message message) {
@@ -133,7 +109,7 @@ public final class Delivery {
 
     /** Sends a ping to the signed address, and never through a helper. */
     void ping(Advertisement peer) {
-        mappings.signed(peer).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
+        addressing.signed(peer).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
     }
 
     /** See {@code Messenger.send}. */
@@ -147,11 +123,11 @@ public final class Delivery {
     }
 
     private To recorded(Contact member) {
-        return new To(member, mappings.of(member), true);
+        return new To(member, addressing.of(member), true);
     }
 
     private To signed(Advertisement peer) {
-        return new To(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), mappings.signed(peer), false);
+        return new To(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), addressing.signed(peer), false);
     }
 
     private int send(To to, Message message, Attempt attempt) {
@@ -171,34 +147,26 @@ public final class Delivery {
             To to, FrameType type, Supplier<byte[]> payload, Attempt attempt, ToIntFunction<Contact> directly) {
         int bytes = to.direct.map(directly::applyAsInt).orElse(0);
         if (detours != null && to.direct.isEmpty()) {
-            detours.sendWithoutPath(to.member, type, payload, attempt, mappings.helpers());
+            detours.sendWithoutPath(to.member, type, payload, attempt, addressing.helpers());
         } else if (detours != null && to.copies) {
             detours.sent(to.member, type, payload, attempt);
         }
         return bytes;
     }
 
-    private void keepMappings() {
-        mappings.nextRound().forEach(this::keepAlive);
-        var unused = io.schedule(this::keepMappings, mappings.untilNextRound(gossip.overloadDelay()));
-    }
 
-    private void keepAlive(Advertisement member) {
-        tell(member, new Message.Ping(0, List.of()));
-    }
 
     /** The public gossip address in a member's record. */
     private Optional<Contact> addressOf(long boot) {
         return Optional.ofNullable(gossip.member(boot)).map(Member::contact);
     }
 
-    /** The advertisement of a present member. A path through shared NAT cannot wait for the driver's next report. */
+    /** Returns the advertisement of a present member. A path that depends on it cannot wait for the next snapshot. */
     private Optional<Advertisement> runOf(long boot) {
         return gossip.reported(boot)
                 .or(() -> Optional.ofNullable(gossip.member(boot))
-                        .filter(member -> settings.self().isBehindSharedNat()
-                                || Placeholder.RANGE.contains(member.contact().ip()))
-                        .map(member -> GossipMember.of(member, null, mappings::learn).advertisement));
+                        .filter(member -> addressing.needsAdvertisement(member.contact()))
+                        .map(member -> GossipMember.of(member, null, addressing::learn).advertisement));
     }
 
     /** What comes straight from other members. */
@@ -223,7 +191,7 @@ public final class Delivery {
 
         @Override
         public void heard(Contact from) {
-            mappings.heard(from);
+            addressing.heard(from);
             if (detours != null) {
                 detours.heard(from);
             }
@@ -239,7 +207,7 @@ public final class Delivery {
             return runOf(boot)
                     .filter(run -> run.features().contains(Feature.DETOURS))
                     .flatMap(run -> addressOf(boot))
-                    .flatMap(mappings::of)
+                    .flatMap(addressing::of)
                     .orElse(null);
         }
 

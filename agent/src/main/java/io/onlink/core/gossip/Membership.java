@@ -4,7 +4,6 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
-import io.onlink.feature.subnet.SubnetAcks;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -72,13 +71,13 @@ public interface Membership extends AutoCloseable {
      */
     default void confirm(Advertisement claim, Advertisement known) {}
 
-    /** Tells a node that this one has no objection to the subnet that it wants. The message can be lost. Any thread. */
-    default void acknowledge(Advertisement chooser) {}
+    /** Sends a frame to the address that a member has signed. The frame can be lost. Any thread may call this. */
+ default void send(Advertisement to, FrameType type, byte[] payload) {}
 
-    /** Sends the winner's record to the chooser. Agents of all versions understand that. The message can be lost. Any thread. */
-    default void object(SubnetAcks.Conflict conflict) {}
+ /** Sends the record of {@code member} to another member at once. It can be lost. Any thread may call this. */
+ default void introduce(Advertisement member, Advertisement to) {}
 
-    /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
+ /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
     default void ping(Advertisement peer) {}
 
     /** How often {@link #ping} was called since the last message that came directly from the peer. Any thread. */

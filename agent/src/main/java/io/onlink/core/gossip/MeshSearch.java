@@ -3,7 +3,6 @@ package io.onlink.core.gossip;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.feature.nat.PrivateAddresses;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Comparator;
@@ -33,9 +32,10 @@ final class MeshSearch {
     private final Swim swim;
     private final Seeds seeds;
     private final RejoinPlaces rejoinPlaces;
-    private final PrivateAddresses near;
+    private final Addressing addressing;
     private final Consumer<LongConsumer> step;
     private final Runnable report;
+ private Supplier<List<Contact>> seedAddresses = List::of;
 
     /** Where the previous run knew members; empty once a member is heard. */
     private List<Contact> rejoin = List.of();
@@ -58,23 +58,24 @@ final class MeshSearch {
             Swim swim,
             Seeds seeds,
             RejoinPlaces rejoinPlaces,
-            PrivateAddresses near,
+            Addressing addressing,
             Consumer<LongConsumer> step,
             Runnable report) {
         this.io = io;
         this.swim = swim;
         this.seeds = seeds;
         this.rejoinPlaces = rejoinPlaces;
-        this.near = near;
+        this.addressing = addressing;
         this.step = step;
         this.report = report;
     }
 
-    /** {@code remembered} are the peers of the previous run. */
-    void start(List<Advertisement> remembered, RandomGenerator random) {
-        io.expect(this::expects);
+    /** {@code discovered} gives the addresses of the seeds, and {@code remembered} has the peers of the previous run. */
+ void start(Supplier<List<Contact>> discovered, List<Advertisement> remembered, RandomGenerator random) {
+        seedAddresses = discovered;
+ io.expect(this::expects);
         step.accept(now -> rejoin = rejoinPlaces.restore(remembered, now, random));
-        rejoinDirectly = rejoin.stream().map(near::of).toList();
+        rejoinDirectly = rejoin.stream().map(addressing::nearest).toList();
         // Hosts behind shared NAT cannot be contacted, but they call by themselves.
         rejoining = !rejoin.isEmpty() || remembered.stream().anyMatch(Advertisement::isBehindSharedNat);
         contactSeeds();
@@ -122,7 +123,7 @@ final class MeshSearch {
 
     private void contactSeeds() {
         Set<Contact> places = new TreeSet<>(Comparator.comparing(Contact::ip).thenComparing(Contact::port));
-        seeds.endpoints().forEach(seed -> places.add(seed));
+        places.addAll(seedAddresses.get());
         rejoin.stream().limit(tried).forEach(places::add);
         step.accept(now -> swim.seeds(now, places));
     }
@@ -160,10 +161,10 @@ final class MeshSearch {
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();
         seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));
-        rejoin.forEach(place -> addresses.add(Sockets.address(near.of(place)).getAddress()));
+        rejoin.forEach(place -> addresses.add(Sockets.address(addressing.nearest(place)).getAddress()));
         swim.members()
                 .forEach(member ->
-                        addresses.add(Sockets.address(near.of(member.contact())).getAddress()));
+                        addresses.add(Sockets.address(addressing.nearest(member.contact())).getAddress()));
         return addresses;
     }
 }

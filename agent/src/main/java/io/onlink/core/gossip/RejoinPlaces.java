@@ -3,7 +3,6 @@ package io.onlink.core.gossip;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.feature.nat.NatMappings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,15 +34,15 @@ public final class RejoinPlaces {
 
     private final Swim swim;
     private final RejoinStore store;
-    private final NatMappings mappings;
+    private final Addressing addressing;
 
     /** Where short-lived members were lost. The latest is last. */
     private final Set<Contact> ephemeral = new LinkedHashSet<>();
 
     private volatile List<Contact> latest = List.of();
 
-    RejoinPlaces(Swim swim, RejoinStore store, NatMappings mappings) {
-        this.mappings = mappings;
+    RejoinPlaces(Swim swim, RejoinStore store, Addressing addressing) {
+        this.addressing = addressing;
         this.swim = swim;
         this.store = store;
     }
@@ -56,9 +55,9 @@ public final class RejoinPlaces {
         List<Contact> known = Stream.of(
                         stored.isEmpty() ? ofPeers : stored,
                         ephemeral,
-                        ofPeers.stream().filter(mappings::isPlaceholder).toList())
+                        ofPeers.stream().filter(addressing::isPlaceholder).toList())
                 .flatMap(Collection::stream)
-                .filter(place -> mappings.of(place).isPresent())
+                .filter(place -> addressing.of(place).isPresent())
                 .distinct()
                 .collect(Collectors.toCollection(ArrayList::new));
         known.removeIf(swim.self().contact().anyBoot()::equals);
@@ -99,9 +98,9 @@ public final class RejoinPlaces {
         // Only a neighbour can contact a host behind shared NAT. The next run could not recognize a placeholder in the
         // file.
         Map<Boolean, List<Contact>> targets =
-                swim.rejoinTargets().stream().collect(Collectors.partitioningBy(mappings::isPlaceholder));
+                swim.rejoinTargets().stream().collect(Collectors.partitioningBy(addressing::isPlaceholder));
         targets.getOrDefault(true, List.of()).stream()
-                .filter(place -> mappings.of(place).isEmpty())
+                .filter(place -> addressing.of(place).isEmpty())
                 .forEach(swim::dropRejoinTarget);
         List<Contact> all = targets.getOrDefault(false, List.of());
         latest = List.copyOf(all.subList(Math.max(0, all.size() - MAX_FIRST), all.size()));

@@ -46,11 +46,11 @@ final class Admission {
             LocalClaim claim,
             LoopProblems problems) {
         this.members = members;
-        this.register = context.register;
+        this.register = context.memory().register();
         this.claim = claim;
-        this.membership = context.membership;
+        this.membership = context.membership();
         this.problems = problems;
-        this.keyCheck = new NodeKeyCheck(members, settings.rules(), context.exclusions, membership::confirm);
+        this.keyCheck = new NodeKeyCheck(members, settings.rules(), context.memory().exclusions(), membership::confirm);
         this.duplicates = new RecentDuplicates(self);
     }
 

@@ -72,17 +72,17 @@ public final class Agent {
     public Agent(NodeSettings settings, Advertisement self, AgentContext context, RandomGenerator random) {
         this.settings = settings;
         this.context = context;
-        long now = context.clock.getAsLong();
-        context.register.startAs(self);
+        long now = context.clock().getAsLong();
+        context.memory().register().startAs(self);
         PeerEvidence evidence = new PeerEvidence(context);
         MemberTable.Policy policy = new MemberTable.Policy(
                 settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible);
-        this.members = new MemberTable(policy, context.keyProofs, context.register, evidence);
+        this.members = new MemberTable(policy, context.memory().keyProofs(), context.memory().register(), evidence, context.additions().newcomers());
         this.passes = new Passes(settings, self, context, members, evidence);
         this.schedule = new PassSchedule(settings.resync(), random, now);
-        List<Advertisement> cached = context.cachedPeers.stream()
+        List<Advertisement> cached = context.memory().cachedPeers().stream()
                 .filter(peer ->
-                        !peer.name().equals(self.name()) && isCredible(peer) && !context.exclusions.isRemoved(peer))
+                        !peer.name().equals(self.name()) && isCredible(peer) && !context.memory().exclusions().isRemoved(peer))
                 .toList();
         members.restore(cached, settings.cachedPeersMaxAge(), now);
         if (members.cached() > 0) {
@@ -100,13 +100,13 @@ public final class Agent {
     public boolean run() throws InterruptedException {
         pass(Trigger.STARTUP, false, OptionalLong.empty());
         while (true) {
-            long now = context.clock.getAsLong();
+            long now = context.clock().getAsLong();
             long due = now + Math.max(idle(now), schedule.rest(now));
-            context.events.rest(schedule.rest(now));
-            now = context.clock.getAsLong();
-            EventQueue.Batch batch = context.events.take(due - now, pause(now));
+            context.events().rest(schedule.rest(now));
+            now = context.clock().getAsLong();
+            EventQueue.Batch batch = context.events().take(due - now, pause(now));
             if (batch.leave() || batch.stop()) {
-                context.register.storeChanges();
+                context.memory().register().storeChanges();
                 return batch.leave();
             }
             measureLag(batch, due);
@@ -115,25 +115,28 @@ public final class Agent {
         }
     }
 
-    /**
-     * Stops advertising this host as a gateway to each LAN that has another working gateway, and returns these LANs.
-     * Call this method after {@link #run} has returned.
-     */
-    public List<Prefix> handOverLans() {
-        return passes.handOverLans();
-    }
 
-    /** Advertises this host's present instances of services. Call this method after {@link #run} has returned. */
-    public void advertiseInstances() {
-        passes.advertiseInstances();
-    }
 
-    /**
-     * Records how long the agent's loop took to react to a queued event, or to a timer that expired at {@code due}. The
+    /** A last word changes what this host offers, because the whole host shuts down. */
+ public interface LastWord {
+   /** Returns the new offers. {@code late} has the gateways that have not answered a liveness probe in time. */
+   Attachment apply(Attachment offered, PeerView view, Set<NodeName> late);
+ }
+
+ /** Advertises this host's last word, and returns whether it changes anything. Call it after {@link #run}. */
+ public boolean say(LastWord word) {
+   Attachment before = passes.advertiser.claim.now().attachment();
+   Attachment after = word.apply(before, passes.view(), members.yielding());
+   passes.advertiser.attach(after);
+   return !after.equals(before);
+ }
+
+ /**
+ * Records how long the agent's loop took to react to a queued event, or to a timer that expired at {@code due}. The
      * waiting time of kernel notifications does not count, because the loop may delay them on purpose.
      */
     private void measureLag(EventQueue.Batch batch, long due) {
-        long now = context.clock.getAsLong();
+        long now = context.clock().getAsLong();
         long since = batch.times().queuedAt().orElse(batch.fromKernel() ? now : due);
         lag.late(now, Math.min(now - since, -schedule.rest(now)));
     }
@@ -145,7 +148,7 @@ public final class Agent {
      * @param due when the agent's loop should have woken up at the latest
      */
     void resumed(long due) {
-        long now = context.clock.getAsLong();
+        long now = context.clock().getAsLong();
         if (now - due > PAUSED.toNanos()) {
             if (now - due > CATCH_UP.toNanos()) {
                 members.interrupted(now);
@@ -161,7 +164,7 @@ public final class Agent {
 
     /** Applies a batch of events to the list of peers, and reconciles the routes if that is needed. */
     void handle(EventQueue.Batch batch) {
-        long now = context.clock.getAsLong();
+        long now = context.clock().getAsLong();
         switch (takeIn(batch, now)) {
             case CHANGE -> pass(Trigger.EVENT, batch);
             case MINOR_NEWS -> {
@@ -203,8 +206,8 @@ public final class Agent {
     }
 
     /**
-     * Updates the list of peers with the results of liveness probes, and with the news that Kubernetes has deleted a
-     * peer's Node object. Returns whether a peer has changed.
+     * Updates the list of peers with the results of liveness probes, and with the news that a peer's machine
+ * was deleted. Returns whether a peer has changed.
      */
     private boolean takeAnswers(EventQueue.Batch batch, long now) {
         boolean changed = false;
@@ -225,8 +228,8 @@ public final class Agent {
         if (untilPass(now) <= 0) {
             pass(trigger, batch);
         } else {
-            members.due(now).forEach(context.askHost);
-            members.dueAbsent(now).forEach(context.askHost);
+            members.due(now).forEach(context.askHost());
+            members.dueAbsent(now).forEach(context.askHost());
             schedule.skipped(passes.view().peers().size(), now);
         }
     }
@@ -237,11 +240,11 @@ public final class Agent {
 
     private void pass(Trigger trigger, boolean overrun, OptionalLong gossipAt) {
         PassReport report = passes.run(trigger, overrun, gossipAt, schedule);
-        long end = context.clock.getAsLong();
+        long end = context.clock().getAsLong();
         ReconcileResult result = report.result();
         schedule.passed(
-                result, context.reconciler.dueAt(), passes.view().peers().size(), end);
-        boolean changed = result != null && (!result.applied().isEmpty() || context.reconciler.filterRepaired());
+                result, context.reconciler().dueAt(), passes.view().peers().size(), end);
+        boolean changed = result != null && (!result.applied().isEmpty() || context.reconciler().filterRepaired());
         if (backoff.after(trigger == Trigger.NETLINK && changed, report.nanos(), end)) {
             LOG.warn("another program keeps changing Onlink's routes; limiting repairs to one per second"
                     + " ('ip -ts monitor all' shows which program)");

@@ -142,7 +142,7 @@ public final class EventQueue {
     }
 
     /** Waits for an event until the time is up, and takes all there are. */
-    Batch take(long waitNanos) throws InterruptedException {
+    public Batch take(long waitNanos) throws InterruptedException {
         return take(waitNanos, 0);
     }
 

@@ -31,14 +31,15 @@ final class Passes {
     private final AgentContext context;
     private final MemberTable members;
     private final PeerEvidence last;
-    private final Advertiser advertiser;
+    
     private final PeerSelection selection;
     private final Drift drift;
     private final ChangeLog changeLog;
     private final LoopProblems problems = new LoopProblems();
 
-    // The next two fields are not private, because the class Agent also updates them between reconciliations.
-    final Admission admission;
+    // The next three fields are not private, because the class Agent also updates them between reconciliations.
+    final Advertiser advertiser;
+ final Admission admission;
     final Adoption adoption = new Adoption();
 
     private Status status = Status.STARTING;
@@ -61,7 +62,7 @@ final class Passes {
         this.members = members;
         this.last = last;
         this.changeLog = new ChangeLog(settings.name());
-        this.advertiser = new Advertiser(settings, self, context, members, context.clock.getAsLong());
+        this.advertiser = new Advertiser(settings, self, context, members, context.clock().getAsLong());
         this.admission = new Admission(self, settings, context, members, advertiser.claim, problems);
         this.selection = new PeerSelection(settings, context, members, admission, adoption);
         this.drift = new Drift(settings.links().tunnel());
@@ -74,22 +75,22 @@ final class Passes {
      * @param gossipAt the arrival time of the first gossip message that led to this reconciliation
      */
     PassReport run(Trigger trigger, boolean overrun, OptionalLong gossipAt, PassSchedule schedule) {
-        long start = context.clock.getAsLong();
+        long start = context.clock().getAsLong();
         Map<NodeName, Departure> departures = takeDepartures(start);
         boolean adoptionEnds = adoption.endIfDue(
-                context.keyProofs.isPending(), hosts -> admission.isComplete() || members.expelsUnknown(hosts), start);
-        members.due(start).forEach(context.askHost);
+                context.memory().keyProofs().isPending(), hosts -> admission.isComplete() || members.expelsUnknown(hosts), start);
+        members.due(start).forEach(context.askHost());
         List<Advertisement> claims = members.claims(start);
         schedule.wants(claims);
         advertiser.answer(claims, view().peers(), admission.isComplete(), start);
         Outcome outcome = reconcile(trigger, claims, adoptionEnds, start);
-        context.register.storeChanges();
+        context.memory().register().storeChanges();
 
         MembershipSnapshot gossip = admission.authentic();
         last.index = last.index.updated(hops, gossip.alive());
         return new PassReport(
                 trigger,
-                context.clock.getAsLong() - start,
+                context.clock().getAsLong() - start,
                 outcome.result,
                 status,
                 new PassReport.Members(members.alive(), status.silent().size(), status.guarded(), members.left()),
@@ -105,7 +106,7 @@ final class Passes {
                         departures,
                         outcome.rejections),
                 last.index,
-                context.probes);
+                context.additions().probes());
     }
 
     /**
@@ -114,17 +115,17 @@ final class Passes {
      */
     void publish(PassReport report, long now) {
         drift.passed(report);
-        context.reports.accept(report);
-        members.dueAbsent(now).forEach(context.askHost);
+        context.reports().accept(report);
+        members.dueAbsent(now).forEach(context.askHost());
         ReconcileResult result = report.result();
-        context.keyProofs.afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), now);
+        context.memory().keyProofs().afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), now);
     }
 
     private Map<NodeName, Departure> takeDepartures(long now) {
         members.expire(now);
         Map<NodeName, Departure> departures = members.departures();
         changeLog.members(members, departures, settings.hold());
-        context.reconciler.departed(departures);
+        context.reconciler().departed(departures);
         adoption.claim(view().peers().stream().filter(peer -> departures.containsKey(peer.name())));
         return departures;
     }
@@ -132,8 +133,8 @@ final class Passes {
     private Outcome reconcile(Trigger trigger, List<Advertisement> claims, boolean adoptionEnds, long now) {
         ReconcileResult result;
         try {
-            result = context.reconciler.reconcile(
-                    dump -> select(dump, claims), selection::mayDelete, context.paths.get(), OptionalLong.of(now));
+            result = context.reconciler().reconcile(
+                    dump -> select(dump, claims), selection::mayDelete, context.additions().paths().get(), OptionalLong.of(now));
         } catch (KernelException e) {
             status = statusAfterFailure(e.text());
             return new Outcome(null, List.of(), Optional.empty(), List.of());
@@ -146,7 +147,7 @@ final class Passes {
         List<Change> repairs = intended ? List.of() : drift.repairs(result, newMtu);
         remember(result);
         String reason = repairs.isEmpty() ? trigger.words() : "to undo a change by another program";
-        List<Rejection> rejections = changeLog.pass(reason, result, context.clock.getAsLong());
+        List<Rejection> rejections = changeLog.pass(reason, result, context.clock().getAsLong());
         status = statusAfter(result);
         storePeers();
         return new Outcome(result, repairs, newMtu, rejections);
@@ -161,7 +162,7 @@ final class Passes {
         PeerView now = result.view();
         adoption.claim(now.peers().stream().filter(peer -> !members.isCached(peer.name())));
         if (!now.peers().equals(view().peers())) {
-            context.register.claimedBy(now);
+            context.memory().register().claimedBy(now);
         }
         last.view = now;
         hops = result.hops();
@@ -173,13 +174,13 @@ final class Passes {
      * mesh key was deleted, so that a restart restores no routes to peers that have left or have only the deleted key.
      */
     private void storePeers() {
-        boolean keyDeleted = context.keyProofs.isPending();
+        boolean keyDeleted = context.memory().keyProofs().isPending();
         if (!admission.isComplete() && !keyDeleted) {
             return;
         }
         List<Advertisement> peers = view().peers().stream()
                 .map(peer -> members.peer(peer.name()))
-                .filter(member -> member != null && context.keyProofs.mayStore(member))
+                .filter(member -> member != null && context.memory().keyProofs().mayStore(member))
                 .toList();
         if (peers.equals(storedPeers)) {
             // The lists are equal, but their elements may be different instances. Keeping the new instances lets the
@@ -187,7 +188,7 @@ final class Passes {
             storedPeers = peers;
         } else if (!peers.isEmpty() || members.left() > 0 || keyDeleted) {
             storedPeers = peers;
-            context.peerStore.accept(peers);
+            context.memory().peerStore().accept(peers);
         }
     }
 
@@ -212,7 +213,7 @@ final class Passes {
 
     /** Returns the status after a failure to read or write the kernel. It shows the last known routes. */
     private Status statusAfterFailure(String error) {
-        boolean up = context.reconciler.tunnelUp();
+        boolean up = context.reconciler().tunnelUp();
         return new Status(
                 up,
                 admission.isComplete(),
@@ -242,11 +243,5 @@ final class Passes {
                 && selection.hasDecided(members.claims(now));
     }
 
-    void advertiseInstances() {
-        advertiser.offer(context.instances.get());
-    }
 
-    List<Prefix> handOverLans() {
-        return advertiser.handOverLans(view());
-    }
 }

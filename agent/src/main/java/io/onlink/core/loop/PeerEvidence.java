@@ -26,7 +26,7 @@ final class PeerEvidence implements MemberTable.Evidence {
 
     @Override
     public boolean isUntried(NodeName name) {
-        return context.probes.isUntried(name);
+        return context.additions().probes().isUntried(name);
     }
 
     @Override
@@ -44,7 +44,7 @@ final class PeerEvidence implements MemberTable.Evidence {
         if (ways == null || peer == null || ways.uses(way -> way.carrier().isDeadEnd())) {
             return Optional.empty();
         }
-        boolean keepsRoute = context.reconciler.relaysFor(peer)
+        boolean keepsRoute = context.reconciler().forwardsFor(peer)
                 || ways.uses(way -> way.carrier().needsTrial() && !way.isDirect());
         return Optional.of(new Absence(peer, ways.uses(Way::isRelayed), keepsRoute));
     }
@@ -56,8 +56,8 @@ final class PeerEvidence implements MemberTable.Evidence {
      */
     @Override
     public boolean mustNotReturn(Advertisement host) {
-        return context.exclusions.isRemoved(host)
-                || context.exclusions.hasRemovedLately(context.clock.getAsLong())
-                || context.keyProofs.isPending();
+        return context.memory().exclusions().isRemoved(host)
+                || context.memory().exclusions().hasRemovedLately(context.clock().getAsLong())
+                || context.memory().keyProofs().isPending();
     }
 }

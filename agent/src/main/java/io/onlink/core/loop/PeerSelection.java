@@ -75,7 +75,7 @@ final class PeerSelection {
         // reachable on the underlay, even if they lie in a LAN that another peer advertises.
         members.absent().stream()
                 .map(Advertisement::nodeIp)
-                .filter(ip -> settings.rules().lans().stream().anyMatch(lan -> lan.contains(ip)))
+                .filter(ip -> settings.rules().networks().accepted().stream().anyMatch(lan -> lan.contains(ip)))
                 .forEach(reserved::add);
         List<String> ownLinks =
                 List.of(settings.links().tunnel(), settings.links().bridge());
@@ -87,7 +87,7 @@ final class PeerSelection {
      * DNS name is included only if a member has that address, because a DNS answer alone must not remove a route.
      */
     private Set<Ipv4> seedsInUse() {
-        Set<Ipv4> seeds = new HashSet<>(context.membership.seeds());
+        Set<Ipv4> seeds = new HashSet<>(context.membership().seeds());
         seeds.addAll(seedAddresses);
         seeds.remove(settings.links().nodeIp());
         Set<Ipv4> unused = new HashSet<>(seeds);
@@ -105,7 +105,7 @@ final class PeerSelection {
      */
     private Rejection withAdvice(Rejection rejection) {
         String advice = switch (rejection.reason()) {
-            case CONTESTED, OWN_SUBNET -> context.subnetAdvice;
+            case CONTESTED, OWN_SUBNET -> context.additions().subnetAdvice();
             case NODE_IP -> "choose another --node-ip";
             default -> "";
         };
@@ -133,7 +133,7 @@ final class PeerSelection {
      * a tunnel.
      */
     private boolean coversAMember(Prefix dst) {
-        return settings.rules().lans().stream().anyMatch(lan -> lan.contains(dst))
+        return settings.rules().networks().accepted().stream().anyMatch(lan -> lan.contains(dst))
                 && members.peers().stream().anyMatch(member -> dst.contains(member.nodeIp()));
     }
 }

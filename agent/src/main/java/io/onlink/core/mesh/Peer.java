@@ -46,7 +46,12 @@ public record Peer(
         lanRoutes = List.copyOf(lanRoutes);
     }
 
-    /** A neighbour counts as not behind NAT, because this host reaches it at its private address. */
+    /** Returns the peer that has sent {@code claim} and owns {@code subnets}, as the host {@code self} sees it. */
+ public static Peer of(Advertisement claim, List<Prefix> subnets, Advertisement self) {
+   return new Peer(claim.name(), claim.nodeIp(), subnets, 0, claim.features(), claim.attachment().mtu(), List.of(), SharedNat.between(self, claim));
+ }
+
+ /** A neighbour counts as not behind NAT, because this host reaches it at its private address. */
     public HostAddress hostAddress() {
         return nat.there().map(ip -> HostAddress.behindNat(ip, subnets)).orElseGet(() -> HostAddress.of(nodeIp));
     }

@@ -24,7 +24,7 @@ public interface Protection {
     default void narrow(Plan plan) throws KernelException {}
 
     /** Whether this host forwards for the peer with this tunnel address, and would stop that without a route to it. */
-    default boolean relaysFor(Ip address) {
+    default boolean forwardsFor(Ip address) {
         return false;
     }
 

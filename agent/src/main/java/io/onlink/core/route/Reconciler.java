@@ -40,8 +40,8 @@ import java.util.stream.Stream;
  * repairs a deleted route, and continues after a crash. The usual mistake is to write to the kernel when an event
  * arrives: that change is lost if the write fails, or if another program undoes it.
  *
- * <p>The order of the steps in {@link #reconcile} protects the traffic. IPsec and the packet filter for tunnel traffic
- * cover a peer before the route to that peer exists, and until that route is gone. A route of type "unreachable" for a
+ * <p>The order of the steps in {@link #reconcile} protects the traffic. Each {@link Protection}
+ * covers a peer before the route to that peer exists, and until that route is gone. A route of type "unreachable" for a
  * peer's subnet is added before the route to the peer and deleted after it, so that no packet for that subnet follows
  * the default route.
  *
@@ -126,10 +126,10 @@ public final class Reconciler {
         return protections.stream().anyMatch(Protection::repaired);
     }
 
-    /** Returns whether this host is a relay that forwards packets between this peer and another member. */
-    public boolean relaysFor(Peer peer) {
+    /** Returns whether this host forwards packets between this peer and another member. */
+    public boolean forwardsFor(Peer peer) {
         return peer.subnets().stream()
-                .anyMatch(subnet -> protections.stream().anyMatch(one -> one.relaysFor(subnet.tunnelAddress())));
+                .anyMatch(subnet -> protections.stream().anyMatch(one -> one.forwardsFor(subnet.tunnelAddress())));
     }
 
     /**
@@ -384,7 +384,7 @@ public final class Reconciler {
         }
 
         /**
-         * Removes the packet filter rules and IPsec policies that no route needs any more, in the opposite order of
+         * Removes the protections that no route needs any more, in the opposite order of
          * their creation.
          */
         void unprotectFormerPeers(List<Route> leftOver) throws KernelException {

@@ -1,6 +1,7 @@
 package io.onlink.feature.grants;
 
 import io.onlink.base.key.NodeKey;
+import io.onlink.core.mesh.claim.Rejection.Reason;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantCodec;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Caches results, because a signature takes long to verify. Any thread.
  */
-public final class Authority {
+public final class Authority implements ClaimPolicy.Approver {
     /** The largest number of keys in an authority file. */
     public static final int MAX_KEYS = 4;
 
@@ -105,7 +106,39 @@ public final class Authority {
         }
     }
 
-    /** Whether {@code approval} is the result of {@link AuthorityKey#approve}. Accepts any text. Any thread. */
+    @Override
+    public Optional<Rejection> refuse(Advertisement claim) {
+        if (claim.grant().isNone()) {
+            return ClaimPolicy.refused(claim, Reason.GRANT_MISSING, "node IP " + claim.address() + " has no grant");
+        }
+        Verdict verdict = verify(claim.grant());
+        Grant grant = verdict.grant();
+        if (grant == null) {
+            return ClaimPolicy.refused(claim, Reason.GRANT_BAD, verdict.problem());
+        }
+        if (claim.isBehindSharedNat()
+                && grant.node().equals(claim.name().text())
+                && !grant.nodeIps().contains(claim.publicIp())) {
+            return ClaimPolicy.refused(claim, Reason.GRANT_EXCEEDED, "the grant lacks the placeholder of " + claim.address());
+        }
+        String excess = grant.excess(claim.name().text(), claim.nodeIp(), claim.subnets(), claim.key());
+        excess = excess.isEmpty() ? grant.excess(claim.name().text(), claim.publicIp(), List.of()) : excess;
+        return excess.isEmpty() ? Optional.empty() : ClaimPolicy.refused(claim, Reason.GRANT_EXCEEDED, excess);
+    }
+
+ @Override
+ public boolean allows(Advertisement claim, Prefix prefix) {
+   Grant grant = verify(claim.grant()).grant();
+   return grant != null && grant.subnets().stream().anyMatch(granted -> granted.contains(prefix));
+ }
+
+ @Override
+ public boolean namesKey(Advertisement claim) {
+   Grant grant = verify(claim.grant()).grant();
+   return grant != null && grant.nodeKey().isPresent();
+ }
+
+ /** Whether {@code approval} is the result of {@link AuthorityKey#approve}. Accepts any text. Any thread. */
     public boolean approves(String statement, String approval) {
         return approval.matches("[0-9a-f]{128}")
                 && keys.stream()

@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
  * <p>Of the nodes that offer a LAN, the one with the oldest claim is its gateway, so all hosts choose the same. The routes leave
  * out node IPs and seeds in the LAN: tunnel packets and gossip need the underlay.
  */
-final class Lans {
+public final class Lans {
     private final LocalConstraints here;
     /** The nodes that offer each LAN, the oldest first. */
     private final Map<Prefix, List<NodeName>> offers = new LinkedHashMap<>();
@@ -36,14 +36,18 @@ final class Lans {
         this.here = here;
     }
 
-    /**
-     * The view with the LANs of its peers and of this node.
-     *
-     * @param claims all of them, this node's included
-     * @param advertised gives a claim its own seniority back. A gateway forwards without its agent, and a change would end connections
-     */
-    static PeerView add(
-            PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
+    /** Returns the rule of a host that routes to the LANs inside these ranges. */
+ public static ClaimPolicy.Networks accepting(List<Prefix> ranges) { return new Rule(List.copyOf(ranges)); }
+
+ private record Rule(List<Prefix> accepted) implements ClaimPolicy.Networks {
+   @Override
+   public PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
+     return Lans.add(view, here, claims, advertised);
+   }
+ }
+
+ /** A silent gateway keeps its rank, because it forwards without its agent, and a change would end connections. */
+ private static PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
         List<Advertisement> offering = claims.stream()
                 .filter(claim -> !claim.attachment().lans().isEmpty()
                         && here.rules().refuse(claim).isEmpty())
@@ -71,7 +75,7 @@ final class Lans {
 
     private void offer(Advertisement claim) {
         for (Prefix lan : claim.attachment().lans()) {
-            if (here.rules().mayOffer(claim, lan)
+            if (mayOffer(claim, lan)
                     && (offers.containsKey(lan) || offers.keySet().stream().noneMatch(lan::overlaps))) {
                 offers.computeIfAbsent(lan, any -> new ArrayList<>()).add(claim.name());
             } else {
@@ -80,7 +84,14 @@ final class Lans {
         }
     }
 
-    private PeerView route(PeerView view, NavigableSet<Ip> underlay) {
+    /** A host may offer a LAN that is no part of the overlay, and that its grant covers. */
+ private boolean mayOffer(Advertisement claim, Prefix lan) {
+   ClaimPolicy rules = here.rules();
+   return lan.base().isUnicast() && lan.last().isUnicast() && rules.overlay().stream().noneMatch(lan::overlaps)
+     && (rules.approver().isEmpty() || rules.approver().get().allows(claim, lan));
+ }
+
+ private PeerView route(PeerView view, NavigableSet<Ip> underlay) {
         Map<NodeName, List<Prefix>> routes = new HashMap<>();
         offers.forEach((prefix, gateways) -> {
             Lan lan = new Lan(prefix, gateways, use(prefix));
@@ -103,7 +114,7 @@ final class Lans {
         if (lan.contains(here.self().nodeIp()) || local.stream().anyMatch(network -> network.contains(lan))) {
             return Lan.Use.CONNECTED;
         }
-        if (here.rules().lans().stream().noneMatch(accepted -> accepted.contains(lan))) {
+        if (here.rules().networks().accepted().stream().noneMatch(accepted -> accepted.contains(lan))) {
             return Lan.Use.NOT_ACCEPTED;
         }
         return local.isEmpty() ? Lan.Use.ROUTED : Lan.Use.COVERS_LOCAL;

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * search for a helper would begin too late, so living hosts would be declared dead. A member with only a private address is tried
  * directly first, because a VPN may lead there.
  */
-final class NatMappings {
+public final class NatMappings implements Addressing {
     /** Between two rounds of keepalives, in nanoseconds. */
     private static final long ROUND = TimeUnit.SECONDS.toNanos(1);
 
@@ -63,18 +63,38 @@ final class NatMappings {
     private List<Advertisement> kept = List.of();
 
     private int turn;
+ private Consumer<Advertisement> keepAlive = member -> {};
 
     /** {@code runs} gives the localized advertisement of the present member with a boot id. */
-    NatMappings(
-            Advertisement self, PrivateAddresses near, LongFunction<Optional<Advertisement>> runs, LongSupplier clock) {
-        this.self = self;
-        this.near = near;
-        this.runs = runs;
+    public NatMappings(Advertisement self, LongFunction<Optional<Advertisement>> runs, LongSupplier clock) {
+ this.self = self;
+ this.near = new PrivateAddresses(self.attachment().site());
+this.runs = runs;
         this.clock = clock;
     }
 
-    /** Takes each new advertisement, and returns {@link Site#localize}. */
-    Advertisement learn(Advertisement claim) {
+    @Override
+ public void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay) {
+   keepAlive = ping;
+   if (self.isBehindSharedNat()) { keepMappings(io, overloadDelay); }
+ }
+
+ private void keepMappings(GossipIo io, LongSupplier overloadDelay) {
+   nextRound().forEach(keepAlive);
+   var unused = io.schedule(() -> keepMappings(io, overloadDelay), untilNextRound(overloadDelay.getAsLong()));
+ }
+
+ @Override
+ public void members(List<Advertisement> alive) { update(alive).forEach(keepAlive); }
+
+ @Override
+ public Contact nearest(Contact member) { return near.of(member); }
+
+ @Override
+ public boolean needsAdvertisement(Contact member) { return self.isBehindSharedNat() || Placeholder.RANGE.contains(member.ip()); }
+
+ @Override
+ public Advertisement learn(Advertisement claim) {
         // Version 0.3.0 stores its peers without the feature.
         if (claim.isBehindSharedNat()
                 || (Placeholder.RANGE.contains(claim.publicIp())
@@ -87,12 +107,13 @@ final class NatMappings {
         return near.learn(claim);
     }
 
-    boolean isPlaceholder(Contact place) {
+    @Override
+ public boolean isPlaceholder(Contact place) {
         return placeholders.contains(place.ip());
     }
 
-    /** A frame has come straight from this address. */
-    synchronized void heard(Contact from) {
+    @Override
+ public synchronized void heard(Contact from) {
         long now = clock.getAsLong();
         sources.remove(from.boot());
         sources.put(from.boot(), new Source(from, now));
@@ -105,17 +126,18 @@ final class NatMappings {
         }
     }
 
-    /** Where the packets of a run have come from lately. Any thread. */
-    synchronized Optional<Contact> source(long boot) {
+    @Override
+ public synchronized Optional<Contact> source(long boot) {
         return Optional.ofNullable(sources.get(boot))
                 .filter(source -> clock.getAsLong() - source.at < LIFETIME)
                 .map(Source::from);
     }
 
-    /** Where packets for the address in a member's record go. Empty if there is no direct path. */
+    @Override
+ public
     Optional<Contact> of(Contact member) {
         boolean inRange = Placeholder.RANGE.contains(member.ip());
-        if (member.boot() == 0 || !(inRange || self.isBehindSharedNat())) {
+ if (member.boot() == 0 || !needsAdvertisement(member)) {
             return Optional.of(near.of(member)).filter(place -> !isPlaceholder(place));
         }
         Advertisement run = runs.apply(member.boot()).orElse(null);
@@ -127,6 +149,8 @@ final class NatMappings {
     }
 
     /** The same for the address that a member has signed. No other member can change it, unless it is a placeholder. */
+@Override
+ public
     Optional<Contact> signed(Advertisement run) {
         return of(run, new Contact(run.gossipIp(), run.gossipPort(), run.boot()));
     }
@@ -145,6 +169,8 @@ final class NatMappings {
     }
 
     /** Whether this run has to open the connections for long frames. Ask after {@link #of}. */
+@Override
+ public
     boolean callsBack(long boot) {
         return translated.contains(boot);
     }
@@ -193,6 +219,8 @@ final class NatMappings {
     }
 
     /** The boot ids of the members that reach all hosts behind shared NAT. The member that was heard last is first. */
+@Override
+ public
     synchronized List<Long> helpers() {
         long now = clock.getAsLong();
         return kept.stream()

@@ -78,12 +78,12 @@ record Witnesses(GossipSettings settings, GossipSockets sockets, Membership memb
 
     @Override
     public void hideSender(boolean hide) {
-        sockets.transport.sessions.hideSender(hide);
+        sockets.sessions().hideSender(hide);
     }
 
     @Override
     public void closeHidden() {
-        sockets.transport.sessions.closeHidden();
+        sockets.sessions().closeHidden();
     }
 
     @Override

@@ -28,4 +28,9 @@ public final class SubnetAckCodec {
         int length = Byte.toUnsignedInt(payload[last]);
         return length <= address.family().bits() ? Optional.of(Prefix.of(address, length)) : Optional.empty();
     }
+
+/** Tells a host that this one has no objection to the subnet that it wants. The message can be lost. */
+ static void send(Advertisement chooser, Membership membership) {
+   membership.send(chooser, FrameType.SUBNET_ACK, encode(chooser.reservations().wanted().orElseThrow()));
+ }
 }

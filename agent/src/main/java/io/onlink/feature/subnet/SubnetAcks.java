@@ -26,7 +26,10 @@ public final class SubnetAcks {
     private Set<Conflict> told = Set.of();
 
     /** A chooser, and the host to which it has to give way. */
-    public record Conflict(Advertisement chooser, Advertisement winner) {}
+    public record Conflict(Advertisement chooser, Advertisement winner) {
+ /** Sends the winner's record to the chooser. Agents of all versions understand that. */
+ void tell(Membership membership) { membership.introduce(winner, chooser); }
+}
 
     /**
      * The choosers to acknowledge now. Call it only when this node knows the whole mesh.

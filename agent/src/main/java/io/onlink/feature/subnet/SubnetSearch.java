@@ -200,9 +200,9 @@ public final class SubnetSearch {
             membership.advertise(wanting);
             told = wanted;
         }
-        ownAcks.conflicts(wanting, choice.members()).forEach(membership::object);
+        ownAcks.conflicts(wanting, choice.members()).forEach(conflict -> conflict.tell(membership));
         if (mesh.complete()) {
-            ownAcks.due(wanting, choice.members(), held::objectsTo).forEach(membership::acknowledge);
+            ownAcks.due(wanting, choice.members(), held::objectsTo).forEach(chooser -> SubnetAckCodec.send(chooser, membership));
         }
     }
 

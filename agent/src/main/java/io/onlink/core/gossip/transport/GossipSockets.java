@@ -18,10 +18,6 @@ import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.gossip.wire.GossipCodec;
 import io.onlink.core.gossip.wire.MalformedGossipException;
 import io.onlink.core.mesh.Site;
-import io.onlink.feature.nat.AddressCheck;
-import io.onlink.feature.nat.NatAdvice;
-import io.onlink.feature.nat.NatProbe;
-import io.onlink.feature.nat.Witnesses;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -46,24 +42,25 @@ public final class GossipSockets implements GossipIo, GossipKeys {
     private final GossipCodec codec;
     final Transport transport;
     private final Optional<RunKeys> keys;
-    private final Site site;
     private final GossipSettings settings;
 
     private final Map<FrameType, Messenger.Receiver> handlers = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
-    private @Nullable AddressCheck addressCheck;
-    private volatile Adviser adviser = (asker, placeholder) -> Optional.empty();
+    private volatile Observer observer = new Observer() {};
 
-    /** Answers a new host that asks for {@link FrameType#ADVICE}. It runs on the event loop. */
-    public interface Adviser {
-        /** Takes the address from which the question has come, and the placeholder of that host. Empty sends no answer. */
-        Optional<NatAdvice> advise(Ipv4 asker, Ipv4 placeholder);
-    }
+ /** An observer learns from which addresses packets come. Its methods run on the gossip thread. */
+ public interface Observer {
+   /** Notes that a message of the membership protocol has come straight from this address. */
+   default void heard(Contact from) {}
 
-    public GossipSockets(GossipSettings settings) {
+   /** Takes the payload of a {@link FrameType#WHERE}: the sender, which may be no member, asks for its own address. */
+   default void asked(Contact from, byte[] payload) {}
+ }
+
+ public GossipSockets(GossipSettings settings) {
         this.codec = new GossipCodec(settings.endpoint().ip().isLoopback());
         this.keys = settings.keys();
-        this.site = settings.site();
+        
         this.settings = settings;
         this.transport = new Transport(settings, stats, this::receive);
     }
@@ -97,24 +94,17 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         return stats.snapshot();
     }
 
-    /** Starts an {@link AddressCheck}, whose results come on the event loop. Any thread. */
-    public void checkAddress(Membership membership, Consumer<Optional<AddressCheck.Finding>> result) {
-        execute(() -> {
-            AddressCheck check =
-                    new AddressCheck(settings.advertised(), site, new Witnesses(settings, this, membership), result);
-            addressCheck = check;
-            handle(FrameType.SEEN, (from, boot, payload) -> {
-                NatProbe.decode(from, payload).ifPresent(check::answer);
-                return true;
-            });
-        });
-    }
 
-    public void adviseBy(Adviser answerer) {
-        adviser = answerer;
-    }
 
-    /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
+    /** Replaces the observer. */
+ public void observeBy(Observer next) { observer = next; }
+
+ public GossipSettings settings() { return settings; }
+
+ /** Returns the sealed sessions with other agents. Only the gossip thread may use them. */
+ public Sessions sessions() { return transport.sessions; }
+
+ /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
     void handle(FrameType type, Messenger.Receiver handler) {
         handlers.put(type, handler);
     }
@@ -129,7 +119,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         transport.send(to, Frame.oneWay(type, payload), lost -> {});
     }
 
-    /** A datagram that the gossip port ignores. Tests of ESP keys go to that port, because firewalls leave it open. */
+    /** Returns a datagram that the gossip port ignores. Features test paths with it, because that port is open. */
     public static byte[] keyTest() {
         return Transport.KEY_TEST.clone();
     }
@@ -158,9 +148,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
             return;
         }
         if (frame.type() == FrameType.MEMBERSHIP) {
-            if (addressCheck != null) {
-                addressCheck.heard(source.ip());
-            }
+            observer.heard(source);
             try {
                 to.message(source, codec.decode(frame.payload()));
             } catch (MalformedGossipException e) {
@@ -168,12 +156,8 @@ public final class GossipSockets implements GossipIo, GossipKeys {
                 countMalformed();
             }
         } else if (frame.type() == FrameType.WHERE) {
-            NatProbe.answers(source, site).forEach(answer -> send(source, FrameType.SEEN, answer));
-            if (frame.payload().length == Integer.BYTES) {
-                adviser.advise(source.ip(), Ip.of(frame.payload()).v4())
-                        .ifPresent(advice -> send(source, FrameType.ADVICE, advice.encode()));
-            }
-        } else {
+            observer.asked(source, frame.payload());
+} else {
             to.heard(source);
             if (!(frame.type() == FrameType.DETOUR
                     ? to.detour(source, frame.payload())

@@ -4,7 +4,6 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.inet.PrefixLengths;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.claim.Rejection.Reason;
-import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import java.util.List;
 import java.util.Optional;
@@ -16,47 +15,47 @@ import org.jspecify.annotations.Nullable;
  *
  * @param overlay prefixes that subnets must lie in
  * @param minPrefixLength shortest prefix of a subnet, in bits
- * @param authority the authority that must have signed each claim; empty if any member may claim anything
- * @param lans prefixes that a LAN must lie in to get a route. Unlike the others, this rule may differ from node to node
+ * @param approver must allow each claim; empty if any member may claim anything
+ * @param networks adds the routes to networks outside the overlay. This rule may differ from node to node
  */
-public record ClaimPolicy(
-        List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<Authority> authority, List<Prefix> lans) {
-    /** Highest valid generation and seniority. No honest node gets this far, and one more does not overflow. */
+public record ClaimPolicy(List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<? extends Approver> approver, Networks networks) {
+/** Highest valid generation and seniority. No honest node gets this far, and one more does not overflow. */
     public static final long MAX_COUNT = 1L << 62;
 
     public ClaimPolicy {
         overlay = List.copyOf(overlay);
-        lans = List.copyOf(lans);
-    }
+        }
 
-    /** Rules that accept no LAN. */
-    public ClaimPolicy(List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<Authority> authority) {
-        this(overlay, minPrefixLength, authority, List.of());
-    }
+ /** An approver decides what each host may claim. It gives the same answers on all hosts. */
+ public interface Approver {
+   /** Returns why the host may not have its name, its addresses or its subnets, or nothing if it may. */
+   Optional<Rejection> refuse(Advertisement claim);
 
-    /** Whether the node of a valid claim may offer this LAN: it is no part of the overlay, and its grant covers it. */
-    boolean mayOffer(Advertisement claim, Prefix lan) {
-        return lan.base().isUnicast()
-                && lan.last().isUnicast()
-                && overlay.stream().noneMatch(lan::overlaps)
-                && authority
-                        .map(signer -> covers(signer.verify(claim.grant()).grant(), lan))
-                        .orElse(true);
-    }
+   /** Returns whether the host may attract the traffic for this prefix. */
+   boolean allows(Advertisement claim, Prefix prefix);
 
-    private static boolean covers(@Nullable Grant grant, Prefix lan) {
-        return grant != null && grant.subnets().stream().anyMatch(granted -> granted.contains(lan));
-    }
+   /** Returns whether the approval of this host names the host's node key. */
+   boolean namesKey(Advertisement claim);
+ }
 
-    /** Whether the claim has a valid grant that names a node key. */
-    public boolean namesKey(Advertisement claim) {
-        return authority
-                .map(signer -> signer.verify(claim.grant()).grant())
-                .flatMap(Grant::nodeKey)
-                .isPresent();
-    }
+ /** Hosts can forward to networks outside the overlay. This interface decides which host gets that traffic. */
+ public interface Networks {
+   /** Returns the ranges in which this host accepts routes to such networks. */
+   List<Prefix> accepted();
 
-    /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */
+   /**
+    * Returns the view with the routes to those networks.
+    *
+    * @param claims the advertisements of all hosts, this one included
+    * @param advertised see {@code MemberTable.advertised}
+    */
+   PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised);
+ }
+
+ /** Returns whether an approver has tied this host's name to its node key. */
+ public boolean namesKey(Advertisement claim) { return approver.isPresent() && approver.get().namesKey(claim); }
+
+ /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */
     public Optional<Rejection> refuse(Advertisement claim) {
         if (!isValid(claim.generation()) || !isValid(claim.seniority())) {
             return refused(claim, Reason.OVERFLOW, "its generation or seniority is not 0 to " + MAX_COUNT);
@@ -64,29 +63,12 @@ public record ClaimPolicy(
         if (!claim.nodeIp().isUnicast()) {
             return refused(claim, Reason.NODE_IP, "node IP " + claim.nodeIp() + " is not a unicast address");
         }
-        return authority.flatMap(signer -> unsigned(claim, signer));
+        return approver.flatMap(one -> one.refuse(claim));
     }
 
-    private static Optional<Rejection> unsigned(Advertisement claim, Authority signer) {
-        if (claim.grant().isNone()) {
-            return refused(claim, Reason.GRANT_MISSING, "node IP " + claim.address() + " has no grant");
-        }
-        Authority.Verdict verdict = signer.verify(claim.grant());
-        Grant grant = verdict.grant();
-        if (grant == null) {
-            return refused(claim, Reason.GRANT_BAD, verdict.problem());
-        }
-        if (claim.isBehindSharedNat()
-                && grant.node().equals(claim.name().text())
-                && !grant.nodeIps().contains(claim.publicIp())) {
-            return refused(claim, Reason.GRANT_EXCEEDED, "the grant lacks the placeholder of " + claim.address());
-        }
-        String excess = grant.excess(claim.name().text(), claim.nodeIp(), claim.subnets(), claim.key());
-        excess = excess.isEmpty() ? grant.excess(claim.name().text(), claim.publicIp(), List.of()) : excess;
-        return excess.isEmpty() ? Optional.empty() : refused(claim, Reason.GRANT_EXCEEDED, excess);
-    }
 
-    private static Optional<Rejection> refused(Advertisement claim, Reason reason, String text) {
+    /** Returns the rejection of a whole claim. */
+ public static Optional<Rejection> refused(Advertisement claim, Reason reason, String text) {
         return Optional.of(new Rejection(claim.name().text(), reason, text, claim.subnets()));
     }
 

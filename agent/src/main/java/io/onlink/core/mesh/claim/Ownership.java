@@ -6,7 +6,6 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
-import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +38,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
     /**
      * Decides about all claims.
      *
-     * @param self this node; only the reason of a rejection and {@link Peer#nat} depend on it
+     * @param self this node; the owners do not depend on it
      */
     static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Advertisement self) {
         return new Contest(rules, self).decide(claims);
@@ -74,15 +73,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
                     subnets.removeIf(subnet -> !claimSubnet(claim, subnet));
                     owners.put(
                             claim.name(),
-                            new Peer(
-                                    claim.name(),
-                                    claim.nodeIp(),
-                                    subnets,
-                                    0,
-                                    claim.features(),
-                                    claim.attachment().mtu(),
-                                    List.of(),
-                                    SharedNat.between(self, claim)));
+                            Peer.of(claim, subnets, self));
                 }
             }
             Map<NodeName, Peer> byName = new LinkedHashMap<>(2 * owners.size());

@@ -8,7 +8,6 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.Rejection.Reason;
-import io.onlink.feature.lan.Lans;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -121,7 +120,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
             }
         }
         local.rejections.sort(Comparator.comparing(Rejection::member).thenComparing(Rejection::text));
-        return Lans.add(new PeerView(peers, local.rejections), here, all, advertised);
+        return here.rules().networks().add(new PeerView(peers, local.rejections), here, all, advertised);
     }
 
     /** Rejects what conflicts with this host's own addresses and networks, even if another node owns it. */

@@ -56,7 +56,8 @@ public record GrantToken(String base64) {
         }
     }
 
-    static GrantToken of(byte[] body, byte[] signature) {
+    /** Returns the token of a grant and its signature. */
+ public static GrantToken of(byte[] body, byte[] signature) {
         byte[] all = Arrays.copyOf(body, body.length + signature.length);
         System.arraycopy(signature, 0, all, body.length, signature.length);
         return of(all);

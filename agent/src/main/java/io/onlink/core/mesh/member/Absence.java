@@ -14,10 +14,10 @@ import java.util.List;
  * answered.
  *
  * @param peer with the subnets that had routes
- * @param relayed whether its traffic took a relay. An answer on the underlay then says nothing
+ * @param indirect whether its traffic took a relay. An answer on the underlay then says nothing
  * @param keepsRoute whether it needs the route all the time, because its underlay may never answer, or its carrier would need a new trial
  */
-public record Absence(Peer peer, boolean relayed, boolean keepsRoute) {
+public record Absence(Peer peer, boolean indirect, boolean keepsRoute) {
     /** How long a peer is absent. Its IPsec keys outlast its routes for as long. */
     static final Duration LIMIT = Duration.ofMinutes(10);
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * also across restarts of this agent, until one of these happens:
  *
  * <ul>
- *   <li>The host announces its leave, or its Kubernetes Node is deleted.
+ *   <li>The host announces its leave, or its machine is known to be deleted.
  *   <li>An operator forgets or removes the host by command, or leaves it out of a change of the mesh key.
  *   <li>Another host that is not ephemeral takes its node IP.
  * </ul>
@@ -260,7 +260,7 @@ public final class HostRegister {
     }
 
     /**
-     * Ends the membership of the hosts that did not get the new mesh key in a key rotation. Also notes that no former
+     * Ends the membership of the hosts that did not get a new mesh key. Also notes that no former
      * member has a valid mesh key any more.
      */
     public synchronized void keyRetired(Collection<NodeName> leftBehind) {
@@ -339,9 +339,7 @@ public final class HostRegister {
         }
         if (self != null) {
             inUse.add(self.nodeIp());
-            // If this host is behind NAT, having a lost host's node IP does not prove that it replaces the lost host,
-            // because another private network may use the same address.
-            if (!self.isEphemeral() && self.attachment().site().nat().isEmpty()) {
+            if (!self.isEphemeral() && !self.hasAmbiguousNodeIp()) {
                 ofLasting.add(self.nodeIp());
             }
         }
@@ -495,7 +493,7 @@ public final class HostRegister {
     }
 
     /** Returns the subnets that a host advertised last, or none if this agent has not seen them since it started. */
-    synchronized List<Prefix> lastSubnets(NodeName name) {
+    public synchronized List<Prefix> lastSubnets(NodeName name) {
         HostRecord host = records.get(name);
         return host == null ? List.of() : host.lastSubnets;
     }

@@ -12,7 +12,6 @@ import io.onlink.core.mesh.member.PeerRecord.Absent;
 import io.onlink.core.mesh.member.PeerRecord.Alive;
 import io.onlink.core.mesh.member.PeerRecord.Silent;
 import io.onlink.core.mesh.member.PeerState.Event;
-import io.onlink.feature.subnet.HeldSubnets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -91,8 +90,17 @@ public final class MemberTable {
         }
     }
 
-    /**
-     * A change says that a peer has entered another state, or that this host now has another reason to keep its routes
+    /** An observer learns of two events that the next pass no longer shows. */
+ public interface Observer {
+   /** Notes that a peer advertises no subnet in {@code now}, which replaces {@code before}. */
+   default void claimsNothing(Advertisement before, Advertisement now) {}
+
+   /** Notes that this host has stopped routing to the named peer. */
+   default void lost(NodeName name) {}
+ }
+
+ /**
+ * A change says that a peer has entered another state, or that this host now has another reason to keep its routes
      * to a peer whose agent gossip no longer hears ({@link PeerState#SILENT}).
      */
     public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
@@ -102,7 +110,7 @@ public final class MemberTable {
     private final KeyExpiry keyExpiry;
     private final Evidence evidence;
     private final HeardRuns runs;
-    private final HeldSubnets subnets;
+    private final Observer observer;
     private final HostRegister register;
 
     /**
@@ -127,9 +135,9 @@ public final class MemberTable {
      */
     private boolean alone;
 
-    public MemberTable(Policy policy, KeyProofs proofs, HostRegister register, Evidence evidence) {
+    public MemberTable(Policy policy, KeyProofs proofs, HostRegister register, Evidence evidence, Observer observer) {
         this.register = register;
-        this.subnets = new HeldSubnets(register);
+        this.observer = observer;
         this.evidence = evidence;
         this.proofs = proofs;
         this.keyExpiry = new KeyExpiry(proofs, this::hearsPeerWithKey, this::keepsRoutesAlone);
@@ -228,7 +236,7 @@ public final class MemberTable {
             register.routed(claim, true);
         }
         if (claim.subnets().isEmpty()) {
-            subnets.claimsNothing(before, claim);
+            observer.claimsNothing(before, claim);
             reserveSubnets(claim.name());
         }
     }
@@ -245,7 +253,7 @@ public final class MemberTable {
     /** Stops routing to a peer. The peer must be one that this host routes to now. */
     private void endRoutes(PeerRecord peer, Cause cause, long now) {
         runs.forget(peer.claim);
-        subnets.forgetSearch(peer.name());
+        observer.lost(peer.name());
         left += cause == Cause.LEFT || cause == Cause.DELETED || cause == Cause.REMOVED ? 1 : 0;
         boolean expected = register.lost(peer.name(), cause);
         reserveSubnets(peer.name());
@@ -305,10 +313,10 @@ public final class MemberTable {
     }
 
     private boolean answeredWhileSilent(Silent peer, Reachability answer, long now) {
-        boolean yielded = peer.yieldsLans;
+        boolean yielded = peer.yields;
         if (answer == Reachability.LATE) {
-            peer.yieldsLans = isGateway(peer);
-            return peer.yieldsLans != yielded;
+            peer.yields = peer.claim.isGateway();
+            return peer.yields != yielded;
         }
         PeerState.Reason verdict = judge(peer, answer, now);
         if (verdict instanceof Departure departure) {
@@ -320,12 +328,9 @@ public final class MemberTable {
             changes.add(new Change(peer.name(), PeerState.SILENT, PeerState.SILENT, silence));
             return true;
         }
-        return peer.yieldsLans != yielded;
+        return peer.yields != yielded;
     }
 
-    private static boolean isGateway(PeerRecord peer) {
-        return !peer.claim.attachment().lans().isEmpty();
-    }
 
     /** Returns a {@link Silence} if the routes to the peer stay after this probe result, else a {@link Departure}. */
     private PeerState.Reason judge(Silent peer, Reachability answer, long now) {
@@ -333,7 +338,7 @@ public final class MemberTable {
         if (found.isEmpty() && !evidence.isUntried(peer.name())) {
             return new Departure(Cause.NO_ANSWER, now);
         }
-        peer.yieldsLans |= found.isEmpty() && isGateway(peer);
+        peer.yields |= found.isEmpty() && peer.claim.isGateway();
         Optional<Silence> withKey = keyExpiry.judge(peer.claim, found.orElse(Silence.UNTRIED), peer.silentSince, now);
         if (withKey.isEmpty()) {
             return new Departure(Cause.EXPELLED, now);
@@ -370,7 +375,7 @@ public final class MemberTable {
             lastAnswerOf = peer.name();
             peer.answeredAt = now;
             peer.cached = false;
-            peer.yieldsLans = false;
+            peer.yields = false;
             peer.reached |= known == Silence.REACHABLE;
         }
         boolean limited = known == Silence.UNDERLAY
@@ -394,7 +399,7 @@ public final class MemberTable {
             }
             return true;
         }
-        if (answer == Reachability.UNDERLAY && !peer.absence.relayed()) {
+        if (answer == Reachability.UNDERLAY && !peer.absence.indirect()) {
             peer.onUnderlaySince = OptionalLong.of(peer.onUnderlaySince.orElse(now));
             if (isHoldOver(peer.onUnderlaySince.getAsLong(), now)) {
                 drop(peer, Event.DISPLACED);
@@ -460,7 +465,7 @@ public final class MemberTable {
     }
 
     /**
-     * Drops a peer whose Kubernetes Node was deleted, and returns true. Does nothing and returns false if the peer is
+     * Drops a peer whose machine is known to be deleted, and returns true. Does nothing and returns false if the peer is
      * unknown, is currently heard in gossip, or has restarted its agent since the advertisement {@code run}.
      */
     public boolean deleted(Advertisement run, long now) {
@@ -485,31 +490,7 @@ public final class MemberTable {
         }
     }
 
-    /**
-     * Returns the taken or reserved subnets that this agent must announce to hosts that are choosing a subnet.
-     *
-     * @param routed the peers that this host routes to
-     * @param promised the hosts whose choice of a subnet this agent has acknowledged
-     * @param told the subnets that this agent announces already
-     */
-    public List<Held> held(List<Peer> routed, List<Peer> promised, List<Held> told) {
-        if (!runs.hasChooser()) {
-            return List.of();
-        }
-        Set<NodeName> unheard = silent().keySet();
-        return subnets.toTell(
-                () -> routed().filter(Alive.class::isInstance).map(peer -> peer.claim),
-                () -> Stream.concat(routed.stream().filter(peer -> unheard.contains(peer.name())), promised.stream()),
-                told);
-    }
 
-    /**
-     * Returns whether this agent objects to the subnet that the host {@code chooser} asks for. It objects if that
-     * subnet is reserved for another host, or if {@code chooser} had a different subnet before.
-     */
-    public boolean objectsTo(Advertisement chooser) {
-        return subnets.objectsTo(chooser);
-    }
 
     /**
      * Returns the peers that need a liveness probe now, among the peers that this host routes to but gossip no longer
@@ -660,7 +641,7 @@ public final class MemberTable {
     }
 
     /**
-     * Returns the advertisement to use when choosing among the hosts that forward to the same LAN (its gateways). If
+     * Returns the advertisement to use when choosing among the gateways of one outside network. If
      * the sender of {@code claim} has not answered a liveness probe in time, the result has the lowest priority.
      */
     public Advertisement advertised(Advertisement claim) {
@@ -668,16 +649,16 @@ public final class MemberTable {
         if (peer == null || peer.claim.boot() != claim.boot()) {
             return claim;
         }
-        return peer instanceof Silent one && one.yieldsLans ? claim.ranked(claim.generation(), 0) : peer.claim;
+        return peer instanceof Silent one && one.yields ? claim.ranked(claim.generation(), 0) : peer.claim;
     }
 
     /**
-     * Returns the peers that forward to a LAN but have not answered a liveness probe in time. Other peers that
-     * advertise the same LAN should take over from them.
+     * Returns the gateways of outside networks that have not answered a liveness probe in time. Other peers that
+     * advertise the same network should take over from them.
      */
     public Set<NodeName> yielding() {
         return silent.peers()
-                .filter(peer -> peer.yieldsLans)
+                .filter(peer -> peer.yields)
                 .map(PeerRecord::name)
                 .collect(Collectors.toSet());
     }
@@ -706,7 +687,13 @@ public final class MemberTable {
                 .toList();
     }
 
-    /** Counts the peers that gossip hears. */
+    /** Returns the advertisements of the peers that gossip hears. */
+ public Stream<Advertisement> heard() { return routed().filter(Alive.class::isInstance).map(peer -> peer.claim); }
+
+ /** Returns whether a member wants a subnet that it does not have yet. */
+ public boolean hasNewcomer() { return runs.hasChooser(); }
+
+ /** Counts the peers that gossip hears. */
     public int alive() {
         return routedCount() - silent.size();
     }
@@ -727,7 +714,7 @@ public final class MemberTable {
         return records.get(name) instanceof Silent peer && peer.cached;
     }
 
-    /** Returns how many peers have left, were removed or have lost their Kubernetes Node since the agent's start. */
+    /** Returns how many peers have left, were removed or were deleted since the agent's start. */
     public int left() {
         return left;
     }

@@ -374,7 +374,7 @@ public final class NodeKeyCheck {
         /** With grants, a removal of the name would also revoke the grant of the host that is to replace it. */
         private String ifGone(NodeName name) {
             return ". If the first host is gone for good, run "
-                    + (rules.authority().isPresent()
+                    + (rules.approver().isPresent()
                             ? "on the authority's host: onlink invite " + name
                                     + " ADDRESS --replace | ssh root@ADDRESS onlink join"
                             : "'onlink remove " + name + " --keep-key'");

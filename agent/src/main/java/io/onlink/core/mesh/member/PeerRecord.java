@@ -93,7 +93,7 @@ abstract sealed class PeerRecord {
          * This is true if the peer is a LAN's gateway and has not answered a probe in time, so that a standby gateway
          * should take over.
          */
-        boolean yieldsLans;
+        boolean yields;
 
         /** This agent knows the peer only from its state directory, and has had no answer from it yet. */
         boolean cached;

@@ -109,7 +109,7 @@ public final class Relay implements Protection {
     }
 
     @Override
-    public synchronized boolean relaysFor(Ip address) {
+    public synchronized boolean forwardsFor(Ip address) {
         return pairs.keySet().stream().anyMatch(pair -> address.equals(pair.one()) || address.equals(pair.other()));
     }
 

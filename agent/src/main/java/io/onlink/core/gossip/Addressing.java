@@ -1,0 +1,62 @@
+package io.onlink.core.gossip;
+
+
+/**
+ * Addressing says where the packets for a member go. That is usually the address in the member's record. But a member
+ * can have a nearer address, or be reachable only where its own packets come from, or only through a helper.
+ *
+ * <p>The gossip thread calls these methods. Only {@link #source} may be called on any thread.
+ */
+public interface Addressing {
+    /** A factory creates the addressing for one run of gossip. */
+    interface Factory {
+        /**
+         * Creates the addressing of the host that advertises {@code self}.
+         *
+         * @param members gives the advertisement of the present member with a boot id
+         * @param clock is monotonic, and counts nanoseconds
+         */
+        Addressing create(Advertisement self, LongFunction<Optional<Advertisement>> members, LongSupplier clock);
+    }
+
+    /**
+     * Begins to keep the paths to this host open, if they need that.
+     *
+     * @param ping sends a ping to a member
+     * @param overloadDelay gives {@link Membership#overloadDelay}
+     */
+    void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay);
+
+    /** Takes each new advertisement, and returns it with the node IP that counts on this host. */
+    Advertisement learn(Advertisement claim);
+
+    /** Takes the live members after each change. */
+    void members(List<Advertisement> alive);
+
+    /** Notes that a frame has come straight from this address. */
+    void heard(Contact from);
+
+    /** Returns where the packets of the run with this boot id have come from lately. */
+    Optional<Contact> source(long boot);
+
+    /** Returns where packets for the address in a member's record go, or nothing if there is no direct path. */
+    Optional<Contact> of(Contact member);
+
+    /** Returns the same for the address that a member has signed. */
+    Optional<Contact> signed(Advertisement run);
+
+    /** Returns the nearest address of the member whose record has this one. A path to it may not exist. */
+    Contact nearest(Contact member);
+
+    /** Returns whether this address only identifies a member, so that no packet reaches the member there. */
+    boolean isPlaceholder(Contact place);
+
+    /** Returns whether the path to a member depends on the member's advertisement, and not on its record alone. */
+    boolean needsAdvertisement(Contact member);
+
+    /** Returns the boot ids of the members that can pass messages on where no direct path exists, the best first. */
+    List<Long> helpers();
+
+    /** Returns whether the run with this boot id has to open the connections for long messages itself. */
+    boolean callsBack(long boot);
+}
