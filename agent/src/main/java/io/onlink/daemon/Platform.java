@@ -28,7 +28,7 @@ import io.onlink.feature.workload.Workloads;
 import io.onlink.feature.boot.BootSettings;
 import io.onlink.host.preflight.Coexistence;
 import io.onlink.feature.boot.EarlyWorkloads;
-import io.onlink.host.preflight.OldRoutes;
+import io.onlink.feature.hostcheck.OldRoutes;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
 import io.onlink.linux.NamespaceLock;

@@ -21,7 +21,6 @@ import io.onlink.control.StatusTable;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.services.command.WorkloadNames;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
 import java.io.PrintStream;

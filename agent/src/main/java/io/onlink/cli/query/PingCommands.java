@@ -8,7 +8,6 @@ import io.onlink.command.call.Options;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.services.command.WorkloadNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

@@ -1,4 +1,4 @@
-package io.onlink.host.preflight;
+package io.onlink.feature.hostcheck;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
@@ -7,7 +7,7 @@ import io.onlink.core.route.plan.Hop;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.hostcheck.ManagerFiles;
+import io.onlink.host.preflight.Coexistence;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.RouteMessage;

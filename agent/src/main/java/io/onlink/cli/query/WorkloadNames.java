@@ -1,4 +1,4 @@
-package io.onlink.feature.services.command;
+package io.onlink.cli.query;
 
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.ServiceNames;
