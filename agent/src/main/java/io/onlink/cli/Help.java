@@ -21,12 +21,9 @@ final class Help {
     /** A usage line with more options than these says only {@code [OPTIONS]}. */
     private static final int MAX_IN_USAGE = 6;
 
-    static final String DETAILS = "See the details";
-    static final String RARE = "Less often needed";
-    static final String FOR_UNITS = "Run by units and pods";
 
     /** The groups of commands that only the full help lists. */
-    private static final List<String> ONLY_WITH_ALL = List.of(DETAILS, RARE, FOR_UNITS);
+    private static final List<String> ONLY_WITH_ALL = List.of(Command.DETAILS, Command.RARE, Command.FOR_UNITS);
 
     private static final int WIDTH = 100;
 

@@ -7,6 +7,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.error.Suggestions;
 import io.onlink.base.log.Journal;
+import io.onlink.cli.query.StoppedAgent;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Option;
@@ -70,7 +71,7 @@ public final class OnlinkCommand {
             if (words.contains("-h") || words.contains("--help")) {
                 return Help.answer(command, path, List.of("--help"), all, streams);
             }
-            Invocation call = Invocation.parse(command, words, environment, streams);
+            Invocation call = Invocation.parse(command, words, environment, streams, StoppedAgent::problem);
             call.refuseSecondValues();
             try {
                 return command.action().run(call);

@@ -17,7 +17,9 @@ import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
+import io.onlink.extension.PageText;
 import io.onlink.extension.Subsystems;
+import io.onlink.feature.Features;
 import io.onlink.feature.access.AccessPage;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.fastpath.FastPath;
@@ -157,19 +159,6 @@ public final class ControlApi implements AutoCloseable {
                 new Endpoint("GET", "/v1/history.json", false, () -> Response.json(history.json())),
                 Endpoint.below("/v1/explain/", address -> explain(address, false)),
                 Endpoint.below("/v1/explain.json/", address -> explain(address, true)),
-                Endpoint.below(
-                        "/v1/access/", question -> new AccessPage(config, status(false)).response(question, false)),
-                Endpoint.below(
-                        "/v1/access.json/", question -> new AccessPage(config, status(false)).response(question, true)),
-                Endpoint.below(
-                        "/v1/ip/",
-                        name -> PingPage.address(
-                                status(false), name, config.bridge().isPresent())),
-                new Endpoint("GET", "/v1/ping/", false, this::ping),
-                Endpoint.below("/v1/network/", this::network),
-                new Endpoint("POST", "/v1/rekey", false, this::rekey),
-                new Endpoint("GET", "/v1/names", false, this::names),
-                new Endpoint("GET", "/v1/dns", false, this::dns),
                 new Endpoint("GET", "/v1/settings", false, this::settings),
                 new Endpoint("GET", "/v1/invite", false, this::invite),
                 new Endpoint("POST", "/v1/restart", false, () -> {
@@ -184,9 +173,9 @@ public final class ControlApi implements AutoCloseable {
                         paths("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
                         paths("/v1/paths.tty", status -> Response.lines(200, StatusTable.paths(status))),
                         paths("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
-                        ServicesPage.endpoints(() -> subsystems.find(Services.class)),
+                        
                         MeshApi.endpoints(() -> subsystems.find(MeshApi.class)),
-                        new KeysApi(() -> subsystems.find(Rotations.class)).endpoints())
+                        Features.all().stream().flatMap(feature -> feature.pages(config, subsystems, () -> status(false)).stream()).toList())
                 .flatMap(List::stream)
                 .toList();
         this.server = new HttpServer(all);
@@ -217,7 +206,7 @@ public final class ControlApi implements AutoCloseable {
     private List<Endpoint> paths(String path, Function<NodeStatus, Response> render) {
         return List.of(page(path, render), Endpoint.below(path + "/to/", name -> {
             NodeStatus status = status();
-            return status.peer(name).map(status::only).map(render).orElseGet(() -> StatusPage.noPeer(status, name));
+            return status.peer(name).map(status::only).map(render).orElseGet(() -> PageText.noPeer(status, name));
         }));
     }
 
@@ -303,8 +292,7 @@ public final class ControlApi implements AutoCloseable {
         Map<Ipv4, GuardCounts.Traffic> all = new HashMap<>(
                 subsystems.find(PacketGuard.class).map(PacketGuard::traffic).orElse(Map.of()));
         subsystems
-                .find(FastPath.class)
-                .ifPresent(fast -> fast.traffic()
+                .find(PacketGuard.Shortcut.class).ifPresent(fast -> fast.traffic()
                         .forEach((peer, more) -> all.computeIfPresent(peer, (key, normal) -> normal.plus(more))));
         return all;
     }
@@ -314,29 +302,12 @@ public final class ControlApi implements AutoCloseable {
                         status(false),
                         config.overlay(),
                         workloads(),
-                        subsystems.find(FastPath.class),
+                        subsystems.all(),
                         Explanation.kernel(config.tunnel()))
                 .response(address, json);
     }
 
-    private CompletionStage<Response> ping(String name) {
-        return PingPage.ping(
-                status(false),
-                name,
-                (peer, family) ->
-                        subsystems.find(PathSubsystem.class).orElseThrow().ping(peer, family));
-    }
 
-    private Response network(String label) {
-        Optional<ContainerRuntime> runtime = ContainerRuntime.of(label);
-        if (runtime.isEmpty()) {
-            return Response.text(404, "the runtimes are " + ContainerRuntime.labels());
-        }
-        return workloads()
-                .map(page -> page.connect(runtime.get()))
-                .orElse(Response.text(
-                        503, "this host has no subnet yet; 'onlink status' shows what the agent waits for"));
-    }
 
     private Map<Ipv4, Ipv4> publicIps() {
         return subsystems
@@ -369,39 +340,8 @@ public final class ControlApi implements AutoCloseable {
                                 .collect(Collectors.joining()));
     }
 
-    private Response names() {
-        return subsystems
-                .find(HostNames.class)
-                .flatMap(HostNames::wanted)
-                .map(lines -> Response.lines(200, String.join("\n", lines)))
-                .orElse(Response.text(503, "this host does not know the whole mesh yet; see 'onlink status'"));
-    }
 
-    private Response dns() {
-        return subsystems
-                .find(NameService.class)
-                .flatMap(NameService::wanted)
-                .map(files -> Response.json(files.json()))
-                .orElse(Response.text(503, "the agent has no files for dnsmasq"));
-    }
 
-    /** The status is 202 if the old keys of a pair stay in use, because only both agents together can replace them. */
-    private Response rekey() {
-        Response started = subsystems
-                .find(Encryption.class)
-                .map(Encryption::rekey)
-                .orElse(Response.text(503, "the agent is starting; try again"));
-        List<String> silent = status(false).peers().stream()
-                .filter(one -> one.silence().isPresent())
-                .filter(one -> one.encryption().filter(PairStatus::hasKeys).isPresent())
-                .map(one -> one.peer().name().text())
-                .toList();
-        if (silent.isEmpty()) {
-            return started;
-        }
-        return Response.text(
-                202, "the old keys stay in use with " + Problem.some(silent) + " until the agent there answers again");
-    }
 
     /**
      * Opens the control socket, and the port if it is free. Checks both regularly from then on.

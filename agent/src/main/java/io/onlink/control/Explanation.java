@@ -8,7 +8,8 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.fastpath.FastPath;
+import io.onlink.extension.PageText;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.workload.WorkloadPage;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -20,13 +21,13 @@ import java.util.Optional;
  * The output of {@code onlink explain ADDRESS}, described in docs/troubleshooting.md.
  *
  * @param workloads knows the containers of this host
- * @param fastPath empty unless the setting {@code fast-path} is on
+ * @param subsystems may add facts about a route
  */
 record Explanation(
         NodeStatus status,
         List<Prefix> overlay,
         Optional<WorkloadPage> workloads,
-        Optional<FastPath> fastPath,
+        List<Subsystem> subsystems,
         Lookup lookup) {
     /** Finds the link that the kernel sends packets to an address through. */
     interface Lookup {
@@ -45,7 +46,7 @@ record Explanation(
     Response response(String address, boolean json) {
         boolean isName = !address.isEmpty() && !Ip.isMeant(address);
         if (isName && addressOf(address).isEmpty()) {
-            return StatusPage.noPeer(status, address);
+            return PageText.noPeer(status, address);
         }
         Map<String, Object> facts;
         try {
@@ -55,7 +56,7 @@ record Explanation(
         } catch (IllegalArgumentException e) {
             return Response.text(400, String.valueOf(e.getMessage()));
         }
-        return json ? Response.json(Json.text(facts) + "\n") : Response.lines(200, text(facts));
+        return json ? Response.json(Json.text(facts) + "\n") : Response.lines(200, PageText.facts(facts));
     }
 
     private Optional<Ip> addressOf(String name) {
@@ -64,12 +65,6 @@ record Explanation(
                 : status.peer(name).map(PeerStatus::address);
     }
 
-    /** A line for each fact, and for each element of a list. */
-    static String text(Map<String, Object> facts) {
-        return StatusPage.aligned(facts.entrySet().stream()
-                .flatMap(fact -> (fact.getValue() instanceof List<?> list ? list : List.of(fact.getValue()))
-                        .stream().map(value -> new NodeStatus.Line(fact.getKey(), value.toString()))));
-    }
 
     private Map<String, Object> facts(Ip address, boolean json) {
         Map<String, Object> facts = Json.object("address", address);
@@ -142,7 +137,7 @@ record Explanation(
         boolean whole = json || !peer.peer().hostAddress().behindNat();
         facts.put("route", subnet + (whole ? " " + route.words() : " dev " + route.link()));
         facts.put("carrier", route.carrier());
-        fastPath.ifPresent(fast -> facts.put("fast", fast.explain(peer, route)));
+        subsystems.forEach(subsystem -> subsystem.explain(peer, route, facts));
         if (route.mtu() > 0) {
             facts.put("mtu", route.mtu());
         }

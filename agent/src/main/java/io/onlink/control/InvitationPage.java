@@ -46,19 +46,6 @@ public final class InvitationPage {
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
     }
 
-    /** Whether an invitation can have this setting of the inviting host. */
-    public static boolean passesOn(Setting setting) {
-        return Stream.of(Scope.INVITED, Scope.INVITED_AS_EXTRA, Scope.INVITED_IF_FALSE)
-                        .anyMatch(setting::is)
-                || List.of(
-                                Setting.SEED,
-                                Setting.SUBNET,
-                                Setting.HTTP,
-                                Setting.SHARED_RULES,
-                                Setting.ACCESS,
-                                Setting.ALLOW)
-                        .contains(setting);
-    }
 
     /** The settings that an invitation passes on, without seeds and files. */
     public static List<String> shared(Config config) {

@@ -11,6 +11,7 @@ import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
+import io.onlink.extension.PageText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -68,7 +69,7 @@ final class MembersPage {
         comparison.variations().forEach((key, values) -> lines.add(new Line("varies", key + ": " + variation(values))));
         survey.relayed().forEach(lines::add);
         lines.add(new Line("encrypt", require(survey).text));
-        return StatusPage.table(rows) + "\n" + StatusPage.aligned(lines.stream());
+        return PageText.table(rows) + "\n" + PageText.aligned(lines.stream());
     }
 
     /** One host with dozens of subnets must not widen all rows. */

@@ -7,12 +7,6 @@ import io.onlink.base.thread.FatalErrors;
 import io.onlink.control.Survey.Host;
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
-import io.onlink.feature.report.Requests;
-import io.onlink.feature.report.Requests.Answer;
-import io.onlink.feature.report.Requests.Outcome;
-import io.onlink.feature.report.Requests.Page;
-import io.onlink.feature.report.Requests.Question;
-import io.onlink.feature.report.ReportCodec;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
@@ -20,7 +14,14 @@ import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
+import io.onlink.extension.PageText;
 import io.onlink.extension.Subsystem;
+import io.onlink.feature.report.ReportCodec;
+import io.onlink.feature.report.Requests;
+import io.onlink.feature.report.Requests.Answer;
+import io.onlink.feature.report.Requests.Outcome;
+import io.onlink.feature.report.Requests.Page;
+import io.onlink.feature.report.Requests.Question;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SilentMembers;
 import io.onlink.observe.metrics.Metric;
@@ -310,14 +311,14 @@ public final class MeshApi implements Subsystem {
         List<NodeName> called =
                 named.isEmpty() && all.stream().noneMatch(isAt) ? status.get().called(name) : named;
         if (called.size() > 1) {
-            return now(Response.text(409, StatusPage.ambiguous(name, called)));
+            return now(Response.text(409, PageText.ambiguous(name, called)));
         }
         List<MemberStatus> found = all.stream()
                 .filter(one -> called.contains(one.name()) || isAt.test(one))
                 .toList();
         List<NodeName> names = found.stream().map(MemberStatus::name).distinct().toList();
         if (names.size() > 1 && found.stream().anyMatch(one -> one.address().behindNat())) {
-            return now(Response.text(409, StatusPage.ambiguous(name, names)));
+            return now(Response.text(409, PageText.ambiguous(name, names)));
         }
         if (found.isEmpty()) {
             String similar = Suggestions.suggest(

@@ -7,6 +7,7 @@ import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import io.onlink.core.status.Report.PeerPath;
+import io.onlink.extension.PageText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +118,7 @@ final class PairsPage {
                 passing + " pass, " + bad + (bad == 1 ? " is" : " are") + " bad; " + reporting + " of "
                         + StatusPage.count(hosts.size(), "host") + " answered"));
         return (hosts.size() <= MAX_MATRIX ? matrix(hosts, survey) + LEGEND + "\n" : "")
-                + StatusPage.aligned(lines.stream());
+                + PageText.aligned(lines.stream());
     }
 
     /** Names can be long, so the columns have the numbers of the rows. */
@@ -128,7 +129,7 @@ final class PairsPage {
         for (int row = 0; row < hosts.size(); row++) {
             Host from = hosts.get(row);
             List<PeerPath> paths = paths(from, survey);
-            text.append('\n').append(cell(row + 1)).append(' ').append(StatusPage.pad(from.name(), width));
+            text.append('\n').append(cell(row + 1)).append(' ').append(PageText.pad(from.name(), width));
             for (Host to : hosts) {
                 Optional<PeerPath> path = paths.stream()
                         .filter(one -> one.peer().equals(to.name()))

@@ -14,6 +14,7 @@ import io.onlink.core.status.PathVerdict;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
+import io.onlink.extension.PageText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -55,39 +56,16 @@ public final class StatusPage {
 
     /** The output of {@code onlink status} in a pipe. */
     public static String text(NodeStatus status) {
-        return aligned(lines(status).stream());
+        return PageText.aligned(lines(status).stream());
     }
 
     /** The body of {@code /readyz} if the agent is not ready. */
     static String notReady(NodeStatus status) {
-        return "not ready\n" + aligned(facts(status).stream().filter(line -> !PRIVATE.contains(line.label())));
+        return "not ready\n" + PageText.aligned(facts(status).stream().filter(line -> !PRIVATE.contains(line.label())));
     }
 
-    static String aligned(Stream<Line> lines) {
-        return lines.map(line -> pad(line.label(), 9) + " " + line.text() + "\n")
-                .collect(Collectors.joining());
-    }
 
-    /** Columns of equal width, two blanks apart. */
-    public static String table(List<List<String>> rows) {
-        int[] widths = IntStream.range(0, rows.get(0).size() - 1)
-                .map(column -> 2
-                        + rows.stream()
-                                .mapToInt(row -> row.get(column).length())
-                                .max()
-                                .orElse(0))
-                .toArray();
-        StringBuilder text = new StringBuilder();
-        for (List<String> row : rows) {
-            IntStream.range(0, widths.length).forEach(column -> text.append(pad(row.get(column), widths[column])));
-            text.append(row.get(widths.length)).append('\n');
-        }
-        return text.toString();
-    }
 
-    static String pad(String text, int width) {
-        return text + " ".repeat(Math.max(0, width - text.length()));
-    }
 
     static String count(long count, String thing) {
         return count + " " + thing + (count == 1 ? "" : "s");
@@ -161,18 +139,18 @@ public final class StatusPage {
                 2 + width(status, peer -> peer.peer().hostAddress().shown().toString());
         int carriers = 2 + width(status, PeerStatus::carrier);
         for (PeerStatus one : status.peers()) {
-            String name = pad(one.peer().name().text(), names);
+            String name = PageText.pad(one.peer().name().text(), names);
             String lost = one.silence()
                     .map(state -> "  (" + PeerStatus.describe(state) + ")")
                     .orElse("");
             lines.add(new Line(
                     "peer",
                     name
-                            + pad(one.peer().hostAddress().shown().toString(), addresses)
+                            + PageText.pad(one.peer().hostAddress().shown().toString(), addresses)
                             + Prefix.joined(one.peer().subnets())
                             + (one.peer().hostAddress().behindNat() ? "  (behind NAT)" : "")
                             + lost));
-            lines.add(new Line("carrier", name + pad(one.carrier(), carriers) + "rtt " + roundTrip(one)));
+            lines.add(new Line("carrier", name + PageText.pad(one.carrier(), carriers) + "rtt " + roundTrip(one)));
         }
         status.refused()
                 .forEach(claim ->
@@ -226,30 +204,7 @@ public final class StatusPage {
         return String.join("\n", lines) + "\n";
     }
 
-    static String ambiguous(String word, List<NodeName> names) {
-        return Ip.isMeant(word)
-                ? "several hosts have that address; give one of the names " + Problem.some(names)
-                : "several names begin that way; give one of " + Problem.some(names);
-    }
 
-    /** The answer to a command that names an unknown peer. */
-    static Response noPeer(NodeStatus status, String word) {
-        List<NodeName> called = status.called(word);
-        if (called.size() > 1) {
-            return Response.text(400, ambiguous(word, called));
-        } else if (status.isSelf(word)) {
-            return Response.text(400, word + " is this host; give the name of a peer");
-        }
-        String similar = Suggestions.suggest(
-                word,
-                status.peers().stream().map(one -> one.peer().name().text()).toList());
-        return Response.text(
-                400,
-                "this host has no peer '" + Report.clipped(word, Report.MAX_WORD) + "'"
-                        + (similar.isEmpty()
-                                ? "; 'onlink members' lists all hosts, and 'onlink services' all services"
-                                : similar));
-    }
 
     /** What {@code onlink init} and {@code onlink join} say when the agent is ready. */
     static String joined(NodeStatus status) {

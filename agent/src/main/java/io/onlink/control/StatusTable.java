@@ -7,6 +7,7 @@ import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PathVerdict;
 import io.onlink.core.status.PeerStatus;
+import io.onlink.extension.PageText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -53,7 +54,7 @@ public final class StatusTable {
                         status,
                         shown,
                         NarrowTable.fit(rows(shown), columns, status.names(), List.of("SUBNETS", "ADDRESS")))
-                + "\n" + StatusPage.aligned(facts);
+                + "\n" + PageText.aligned(facts);
     }
 
     /** One screen of {@code onlink status --watch}. In a large mesh, it has the peers that are not ok, and then the busiest. */
@@ -94,7 +95,7 @@ public final class StatusTable {
         text.append(": ").append(StatusPage.summary(status)).append('\n');
         for (Line line : StatusPage.causes(status)) {
             String colour = line.label().equals("problem") ? RED : line.label().equals("note") ? YELLOW : BOLD;
-            text.append(colour(colour, StatusPage.pad(line.label(), 10)))
+            text.append(colour(colour, PageText.pad(line.label(), 10)))
                     .append(line.text())
                     .append('\n');
         }
@@ -131,7 +132,7 @@ public final class StatusTable {
         List<PeerStatus> peers = status.peers();
         StringBuilder text = new StringBuilder(peers.isEmpty() ? "" : "\n");
         if (!shown.isEmpty()) {
-            String[] headAndRows = StatusPage.table(rows).split("\n", 2);
+            String[] headAndRows = PageText.table(rows).split("\n", 2);
             text.append(colour(BOLD, headAndRows[0])).append('\n').append(headAndRows[1]);
         }
         if (shown.size() < peers.size()) {
@@ -166,7 +167,7 @@ public final class StatusTable {
                         path.verdict() == PathVerdict.NOT_PROBED ? "-" : Math.round(path.loss() * 100) + "%",
                         path.mtu() == 0 ? "-" : Integer.toString(path.mtu()),
                         path.text())));
-        return StatusPage.table(rows);
+        return PageText.table(rows);
     }
 
     private static boolean isWell(PeerStatus peer) {

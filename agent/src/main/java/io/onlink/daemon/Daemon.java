@@ -22,28 +22,38 @@ import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.liveness.SignOfLife;
+import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.AgentContext;
 import io.onlink.core.loop.EventQueue;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.route.plan.Carriers;
+import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.daemon.RunControl.End;
+import io.onlink.extension.AgentParts;
+import io.onlink.extension.Extension;
 import io.onlink.extension.Subsystem;
 import io.onlink.extension.Subsystems;
+import io.onlink.feature.Features;
+import io.onlink.feature.boot.AccessGap;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.grants.GrantReport;
-import io.onlink.feature.nat.NatHosts;
+import io.onlink.feature.grants.TokenReport;
 import io.onlink.feature.kubernetes.Cluster;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.NameService;
+import io.onlink.feature.nat.NatHosts;
+import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.report.AddressReport;
 import io.onlink.feature.report.DiskReport;
 import io.onlink.feature.report.LoopStatus;
@@ -52,14 +62,13 @@ import io.onlink.feature.report.SettingsReport;
 import io.onlink.feature.report.SharedAddresses;
 import io.onlink.feature.report.SizeReport;
 import io.onlink.feature.report.StaleSeeds;
-import io.onlink.feature.grants.TokenReport;
 import io.onlink.feature.rotation.Rotations;
 import io.onlink.feature.rotation.protocol.Host;
 import io.onlink.feature.rotation.protocol.Self;
 import io.onlink.feature.services.LocalServices;
 import io.onlink.feature.services.Services;
+import io.onlink.feature.subnet.SubnetAnswers;
 import io.onlink.feature.workload.Workloads;
-import io.onlink.feature.boot.AccessGap;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.HiddenServers;
 import io.onlink.host.preflight.NodeIpWatch;
@@ -95,6 +104,7 @@ public final class Daemon {
     private final Config given;
     private final Version version;
     private final Platform platform;
+ private final List<Extension> features;
 
     /** This field is true if the user has run {@code onlink renumber}, so the agent must choose a new subnet. */
     private final boolean renumber;
@@ -116,11 +126,6 @@ public final class Daemon {
      */
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
 
-    /**
-     * This warning says that the access rules (Onlink's firewall rules for this host's subnets) were missing when the
-     * agent started. The warning is kept when the agent restarts within its process, so that a user can still see it.
-     */
-    private Optional<AccessGap> accessGap = Optional.empty();
 
     /** This record bundles the objects that all phases of the agent's startup share. */
     public record Shared(
@@ -137,15 +142,16 @@ public final class Daemon {
      * {@code isNew} is true if no earlier run of the agent has left cached peers or routes.
      */
     private record Prepared(
-            Node node, Services services, Platform.Routing routing, TrafficMetrics traffic, boolean isNew) {}
+            Node node, Carriers carriers, TrafficMetrics traffic, boolean isNew) {}
 
     /**
      * This record has the objects that exist once this host has joined the mesh: the loop that reconciles the routes
-     * ({@code agent}), the gossip protocol ({@code membership}), the cache of peers, and this host's services.
+     * ({@code agent}), the gossip protocol ({@code membership}), and the cache of peers.
      */
-    record Joined(Agent agent, Membership membership, PeerCacheFile peerCache, LocalServices services) {}
+    record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
 
-    public Daemon(Config config, Version version, Platform platform, boolean renumber) {
+    public Daemon(Config config, Version version, Platform platform, List<Extension> features, boolean renumber) {
+ this.features = features;
         this.given = config;
         this.version = version;
         this.platform = platform;
@@ -163,7 +169,7 @@ public final class Daemon {
      * {@code onlink renumber}, a new public address, or a kernel module that was loaded late.
      */
     public static int run(Config config, Version version) {
-        Daemon agent = new Daemon(config, version, Platform.HOST, false);
+        Daemon agent = new Daemon(config, version, Platform.HOST, Features.all(), false);
         int status = agent.run();
         while (agent.control.reason() == End.RESTART || agent.control.reason() == End.RENUMBER) {
             agent = agent.nextRun();
@@ -173,9 +179,9 @@ public final class Daemon {
     }
 
     private Daemon nextRun() {
-        Daemon next = new Daemon(given, version, platform, control.reason() == End.RENUMBER);
+        Daemon next = new Daemon(given, version, platform, features, control.reason() == End.RENUMBER);
         next.foundAddress.set(foundAddress.get());
-        next.accessGap = accessGap;
+        
         return next;
     }
 
@@ -192,23 +198,16 @@ public final class Daemon {
             subsystems.add(new LoopStatus(
                     given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
             subsystems.add(new SettingsReport(given));
-            if (given.kubernetes()) {
-                Cluster.awaitKey(given);
-            }
+            for (Extension feature : features) { feature.awaitStart(given); }
             Startup loaded = Startup.load(given, platform, shared);
             control.addresses(loaded.links().nodeIp(), List.of());
             metrics.add(passMetrics);
             subsystems.add(new AddressReport(loaded.links(), history));
             subsystems.add(new DiskReport(loaded.memory().directory()));
-            accessGap = accessGap.isPresent() ? accessGap : AccessGap.find(given);
-            accessGap.ifPresent(subsystems::add);
             ControlApi api = resources.add(new ControlApi(given, control, subsystems, watchdog, metrics, history));
-            if (given.kubernetes()) {
-                Runnable withdraw = () -> subsystems.find(Workloads.class).ifPresent(one -> one.leave(false));
-                Cluster.Loop loop = new Cluster.Loop(api::isReady, events::deleted, events::stop, withdraw);
-                subsystems.add(Cluster.ofPod(given, loop, history));
-            }
-            api.open();
+            AgentParts parts = new AgentParts(given, subsystems, events, history, shared.restart(), watchdog::passed, api::status, api::isReady);
+ for (Extension feature : features) { feature.open(parts); }
+api.open();
             // Resources close in reverse order, so the state files are flushed before the control socket closes. The
             // CLI takes the closing of that socket to mean that the agent has ended.
             resources.add(loaded.memory().directory()::flush);
@@ -216,22 +215,22 @@ public final class Daemon {
             subsystems.add(new HiddenServers(given, loaded.linux(), Path.of("/"), history));
             EventRouter router =
                     new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, loaded.keyProofs());
-            Optional<Startup> withSubnets = new SearchRun(loaded, shared, version, router).chooseSubnet(renumber);
+            Optional<Startup> withSubnets = new SearchRun(loaded, shared, version, router, (sockets, driver) -> start(loaded, parts, sockets, driver)).chooseSubnet(renumber);
             if (withSubnets.isEmpty()) {
                 return control.reason().startsAgain()
                         ? 0
                         : control.left(Leaving.withoutSubnet(loaded.kernel(), subsystems));
             }
             Startup startup = withSubnets.get();
-            Prepared host = prepareHost(startup, shared);
+            Prepared host = prepareHost(startup, parts);
             startup.links()
                     .subnet(Family.IPV4)
                     .ifPresent(subnet -> api.tunnelIsUp(subnet.tunnelAddress().v4()));
-            Joined mesh = join(startup, host, api, router);
+            Joined mesh = join(startup, host, parts, router);
             boolean leave = mesh.agent.run();
             return leave
                     ? control.left(Leaving.member(startup, subsystems, mesh, host.node.reconciler()))
-                    : control.stopped(mesh, startup.state());
+                    : control.stopped(mesh, subsystems, startup.state());
         } catch (ExitException e) {
             LOG.error("{}", e.text());
             return e.status();
@@ -251,7 +250,7 @@ public final class Daemon {
     }
 
     /** Prepares this host for joining the mesh: creates the tunnel, and the packet filter for tunnel traffic. */
-    private Prepared prepareHost(Startup startup, Shared shared) throws ExitException, KernelException, IOException {
+    private Prepared prepareHost(Startup startup, AgentParts parts) throws ExitException, KernelException, IOException {
         List<Prefix> subnets = startup.links().subnets();
         control.addresses(startup.links().nodeIp(), subnets);
         startup.unreachable().ownSubnets(subnets);
@@ -261,40 +260,37 @@ public final class Daemon {
         });
         TrafficMetrics traffic = new TrafficMetrics(given.tunnel(), ProcFiles::counters);
         metrics.add(traffic);
-        ListFile<String> drained = ListFile.drained(startup.memory().directory());
-        Services services = subsystems.add(
-                new Services(given, subnets, new Stored<>(drained.last(), drained::keepNow), events::pathsChanged));
-        Platform.Routing routing = platform.addSubsystems(startup, shared);
-        Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), routing);
-        startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
+        for (Extension feature : features) { platform.prepare(feature, parts, startup.parts()); }
+ Carriers carriers = subsystems.find(Carriers.class).orElse(Carriers.PLAIN);
+ Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), carriers, subsystems.protections());
+startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
         Dump dump = startup.kernel().dump();
-        node.observe(dump);
+        node.observe(dump, this::offers);
         startup.host().rememberCard(startup.memory().facts(), dump, startup.links());
         if (node.self().grant().namesKey() && !AdvertisementCodec.hasRoomForSignature(node.self())) {
             throw ExitException.config(
                     "grant: it names a node key, but with so many subnets this host's claim has no room for a"
                             + " signature; sign one with fewer prefixes, or without --node-key");
         }
-        services.local().start(node.self(), this::isRotationIdle, shared.restart());
-        node.offer(services.local().offered());
-        return new Prepared(
-                node,
-                services,
-                routing,
-                traffic,
+        subsystems.all().forEach(subsystem -> subsystem.begin(node.self()));
+ node.observe(dump, this::offers);
+ return new Prepared(node, carriers, traffic,
                 node.gossipSettings().remembered().isEmpty()
                         && dump.table().routes().isEmpty());
     }
 
-    private boolean isRotationIdle() {
-        return subsystems.find(Rotations.class).map(Rotations::isIdle).orElse(true);
-    }
 
-    /**
-     * Joins the mesh: feeds gossip events and kernel notifications into the loop that reconciles the routes, and starts
+    private Attachment offers(Attachment ofLinks) {
+   Attachment all = ofLinks;
+   for (Subsystem subsystem : subsystems.all()) { all = subsystem.offer(all); }
+   return all;
+ }
+
+ /**
+ * Joins the mesh: feeds gossip events and kernel notifications into the loop that reconciles the routes, and starts
      * the components that run beside that loop, such as key rotation, DNS and status reports.
      */
-    private Joined join(Startup startup, Prepared host, ControlApi api, EventRouter router)
+    private Joined join(Startup startup, Prepared host, AgentParts parts, EventRouter router)
             throws KernelException, MembershipException {
         StateDirectory disk = startup.memory().directory();
         PeerCacheFile peerCache = new PeerCacheFile(disk);
@@ -304,25 +300,23 @@ public final class Daemon {
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
 
         Advertisement self = host.node.self();
-        addMemberSubsystems(startup, self, host.services, sockets, driver, api);
+        features.forEach(feature -> feature.join(parts, startup.parts(), self, driver));
+ subsystems.add(meshApi(startup, parts, sockets, driver));
 
-        SignOfLife hosts = Node.signOfLife(sockets, driver, host.routing.tunnel());
-        AgentContext context = host.node
-                .context(driver, events, System::nanoTime)
-                .askHosts(peer -> hosts.ask(peer, answer -> events.answered(peer.name(), peer.boot(), answer)))
-                .paths(host.routing.paths(), host.routing.probes())
-                .instances(host.services.local()::offered)
-                .storePeers(peerCache::keep)
-                .newMesh(startup.memory().startsNewMesh(startup.keys().keyring()))
-                .keyProofs(startup.keyProofs())
-                .exclusions(startup.exclusions())
-                .register(startup.register())
-                .reportTo(observers(startup, host, sockets, monitor, router.convergence()));
-        startup.autoSubnet().ifPresent(auto -> context.subnetAdvice("run 'onlink renumber' to choose another one"));
-        Joined mesh = new Joined(host.node.agent(context), driver, peerCache, host.services.local());
-        addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
+ Optional<PathSubsystem> paths = subsystems.find(PathSubsystem.class);
+ SignOfLife hosts = Node.signOfLife(sockets, driver, paths.isPresent() ? paths.get() : TunnelQuestions.NONE);
+ boolean newMesh = startup.memory().startsNewMesh(startup.keys().keyring());
+ AgentContext context = new AgentContext(host.node.reconciler(), driver, events, System::nanoTime,
+   peer -> hosts.ask(peer, answer -> events.answered(peer.name(), peer.boot(), answer)),
+   observers(startup, host, sockets, monitor, router.convergence()),
+   host.node.memory(startup.register(), startup.exclusions(), startup.keyProofs(), peerCache::keep),
+   new AgentContext.Additions(paths.isPresent() ? paths.get()::table : () -> PathFacts.NONE, paths.isPresent() ? paths.get() : PathFacts.NONE, this::offers,
+     new SubnetAnswers(startup.register(), driver, newMesh, System.nanoTime()),
+     startup.autoSubnet().isPresent() ? "run 'onlink renumber' to choose another one" : "choose another --subnet"));
+ Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
+addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
 
-        start(startup, subsystems, sockets, driver);
+        start(startup, parts, sockets, driver);
         startup.memory().started(self.nodeIp(), startup.nodeKey().key());
         LOG.info(
                 "node {} at {} advertises {} (onlink {}, {} seeds)",
@@ -335,46 +329,25 @@ public final class Daemon {
         return mesh;
     }
 
-    /** Adds the subsystems that need {@code self}: the name, address and subnets that this host advertises. */
-    private void addMemberSubsystems(
-            Startup startup,
-            Advertisement self,
-            Services services,
-            GossipSockets sockets,
-            GossipDriver driver,
-            ControlApi api) {
-        subsystems.add(new StaleSeeds(given.seeds(), self, driver::namedSeeds, startup.register()::gone));
-        subsystems.add(new SharedAddresses(self, history));
 
-        sockets.adviseBy(subsystems.add(new NatHosts(self, given.tunnel(), driver, history))::advise);
-        subsystems.add(new SizeReport(driver::isFull, history));
-        boolean hasAuthority = startup.grants().authority().isPresent();
-        Roster roster = subsystems.add(new Roster(
-                self,
-                startup.register(),
-                hasAuthority,
-                () -> GrantAdvice.hasAuthorityHere(given),
-                !given.kubernetes()));
-        subsystems.add(rotations(startup, self));
-        TokenReport tokens = subsystems.add(new TokenReport(given.stateDir(), InstantSource.system()));
-        subsystems.add(new MeshApi(
-                api::status,
-                () -> sockets.counters().unknownKeys().keySet(),
-                roster,
-                () -> tokens.addTo(MeshWide.of(
-                        given, startup.keys().keyring(), startup.grants().authority())),
-                driver.delivery()::send));
-        startup.grants().authority().ifPresent(authority -> subsystems.add(new GrantReport(given, authority, self)));
-        Peer host = new Peer(self.name(), self.nodeIp(), startup.links().subnets(), 0, self.features());
-        subsystems.add(
-                new HostNames(given, host, HostsFile.SYSTEM, () -> api.status().paths()));
-        if (NameService.isNeeded(given)) {
-            subsystems.add(new NameService(given, host, () -> api.status().paths(), services::hostsFile, history));
-        }
-    }
+    private MeshApi meshApi(Startup startup, AgentParts parts, GossipSockets sockets, GossipDriver driver) {
+   TokenReport tokens = subsystems.get(TokenReport.class);
+   return new MeshApi(parts.status(), () -> sockets.counters().unknownKeys().keySet(), subsystems.get(Roster.class),
+     () -> tokens.addTo(MeshWide.of(given, startup.keys().keyring(), startup.grants().authority())), driver.delivery()::send);
+ }
 
-    /**
-     * Returns a callback that passes the report of each route reconciliation to the metrics, the event history and the
+ /** Starts gossip first, and then the subsystems, which send their messages through gossip. */
+ private void start(Startup startup, AgentParts parts, GossipSockets sockets, GossipDriver driver) throws KernelException, MembershipException {
+   startup.keepSeedsReachable(driver::seeds);
+   features.forEach(feature -> feature.connect(parts, sockets, driver));
+   driver.start();
+   startup.keys().supply(sockets);
+   Messenger messenger = new Messenger(sockets, driver);
+   for (Subsystem subsystem : subsystems.all()) { subsystem.start(messenger, driver); }
+ }
+
+ /**
+ * Returns a callback that passes the report of each route reconciliation to the metrics, the event history and the
      * subsystems (the agent's features).
      */
     private Consumer<PassReport> observers(
@@ -387,7 +360,7 @@ public final class Daemon {
         return report -> {
             monitor.watch(report.conflicts());
             monitor.watchRoutesTo(
-                    host.routing.carriers().neighbourCandidates(report.status().view()));
+                    host.carriers.neighbourCandidates(report.status().view()));
             passMetrics.count(report);
             host.traffic.update(report);
             convergence.record(report);
@@ -421,39 +394,7 @@ public final class Daemon {
         });
     }
 
-    private Rotations rotations(Startup startup, Advertisement run) {
-        Self self = new Self(
-                new Host(KnownNode.of(run, 0), Host.State.ALIVE, run.boot()),
-                startup.nodeKey(),
-                given.acceptKeys() && !given.insecure(),
-                startup.grants().authority());
-        return new Rotations(
-                self,
-                startup.keys(),
-                startup.memory().directory(),
-                new Rotations.Loop(events::pathsChanged, events::leave, startup.register(), startup.exclusions()),
-                history);
-    }
 
-    /**
-     * Starts gossip first, and then the subsystems (the agent's features), which send their messages through gossip.
-     */
-    static void start(Startup startup, Subsystems subsystems, GossipSockets sockets, GossipDriver driver)
-            throws KernelException, MembershipException {
-        startup.keepSeedsReachable(driver::seeds);
-        if (startup.config().kubernetes()) {
-            driver.awaitDiscovery();
-        }
-        driver.start();
-        startup.keys().supply(sockets);
-        if (startup.publicAddress().needsCheck()) {
-            sockets.checkAddress(driver, startup.publicAddress()::found);
-        }
-        Messenger messenger = new Messenger(sockets, driver);
-        for (Subsystem subsystem : subsystems.all()) {
-            subsystem.start(messenger, driver);
-        }
-    }
 
     /**
      * Returns a callback that checks this host's underlay address (node IP) after each route reconciliation, and ends

@@ -5,6 +5,7 @@ import io.onlink.base.http.Response;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.Subsystem;
 import io.onlink.extension.Subsystems;
 import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.path.PathSubsystem;
@@ -46,12 +47,8 @@ final class Leaving {
         startup.register().clear();
         startup.state().surrender();
         mesh.membership().leave();
-        // The agent stops probing the paths to its peers before it removes the routes. Otherwise it would still send
-        // probes, and no IPsec policy would match them any more.
-        subsystems.find(PathSubsystem.class).ifPresent(PathSubsystem::close);
-        // No lease of the fast path may outlast the routes.
-        subsystems.find(FastPath.class).ifPresent(FastPath::close);
-        Response response = withdraw(reconciler);
+        subsystems.all().forEach(Subsystem::beforeLeave);
+Response response = withdraw(reconciler);
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
         if (!untold) {
             return response;

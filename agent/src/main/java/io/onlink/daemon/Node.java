@@ -23,17 +23,23 @@ import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
+import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.state.NodeStateFile;
+import io.onlink.feature.nat.NatMappings;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Kernel;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -113,15 +119,11 @@ public final class Node {
                 .orElse(first);
     }
 
-    /** Completes the first advertisement, so that a restart does not withdraw its LANs for a moment. */
-    void observe(Dump dump) {
-        self = self.attached(settings.attachment(dump));
+    /** Completes the first advertisement, so that a restart does not withdraw its offers for a moment. */
+ void observe(Dump dump, UnaryOperator<Attachment> offers) {
+ self = self.attached(offers.apply(settings.attachment(dump)));
     }
 
-    /** The same for its services. */
-    void offer(List<Instance> instances) {
-        self = self.attached(self.attachment().offering(instances));
-    }
 
     /** The first advertisement of this run. */
     public Advertisement self() {
@@ -140,7 +142,7 @@ public final class Node {
 
     /** Gossip on these sockets. It joins when it is started. */
     public GossipDriver gossip(GossipIo io, RejoinStore rejoinStore, Membership.Listener listener) {
-        return new GossipDriver(gossipSettings(), io, rejoinStore, listener, random);
+        return new GossipDriver(gossipSettings(), io, NatMappings::new, rejoinStore, listener, random);
     }
 
     /** Connects the questions to silent hosts with gossip, before gossip starts. */
@@ -150,14 +152,13 @@ public final class Node {
         return hosts;
     }
 
-    /** What the loop is connected to. The caller adds the parts that observe it. */
-    public AgentContext context(Membership membership, EventQueue events, LongSupplier clock) {
-        return new AgentContext(reconciler, membership, events, clock)
-                .cachedPeers(cachedPeers)
-                .storeClaim(claim -> state.keep(claim.generation(), claim.seniority(), claim.subnets()));
-    }
 
-    /** The loop. */
+    /** Returns what the loop remembers of earlier runs, and where it stores that for the next one. */
+ public AgentContext.Memory memory(HostRegister register, Exclusions exclusions, KeyProofs proofs, Consumer<List<Advertisement>> peerStore) {
+   return new AgentContext.Memory(register, exclusions, proofs, cachedPeers, peerStore, claim -> state.keep(claim.generation(), claim.seniority(), claim.subnets()));
+ }
+
+ /** The loop. */
     public Agent agent(AgentContext context) {
         return new Agent(settings, self, context, random);
     }

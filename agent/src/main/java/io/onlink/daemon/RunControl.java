@@ -11,10 +11,13 @@ import io.onlink.base.thread.Worker;
 import io.onlink.control.ControlApi;
 import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.EventQueue;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.status.NodeStatus;
+import io.onlink.extension.Subsystem;
+import io.onlink.extension.Subsystems;
 import io.onlink.feature.services.LocalServices;
 import java.time.Duration;
 import java.util.List;
@@ -145,7 +148,7 @@ public final class RunControl implements ControlApi.Agent {
     }
 
     /** Ends without removing routes, so that traffic goes on. Returns the exit status. */
-    int stopped(Daemon.Joined mesh, NodeStateFile state) throws InterruptedException {
+    int stopped(Daemon.Joined mesh, Subsystems subsystems,  NodeStateFile state) throws InterruptedException {
         End reason = reason();
         if (reason == End.RENUMBER) {
             state.surrender();
@@ -159,7 +162,7 @@ public final class RunControl implements ControlApi.Agent {
         if (given.onStop() == Config.OnStop.LEAVE && !reason.startsAgain()) {
             mesh.membership().leave();
         } else if (given.runDir().resolve(SHUTDOWN).toFile().delete()) {
-            handOver(mesh.agent(), mesh.services());
+            handOver(mesh.agent(), subsystems);
         }
         LOG.info(
                 reason.startsAgain()
@@ -170,16 +173,14 @@ public final class RunControl implements ControlApi.Agent {
     }
 
     /** The kernel answers until the power is off, so peers would keep this host as the gateway after its services have ended. */
-    private static void handOver(Agent agent, LocalServices services) throws InterruptedException {
-        // Without the setting dns, no unit has drained this host.
-        boolean hadInstances = services.drainUntilRestart();
-        agent.advertiseInstances();
-        List<Prefix> lans = agent.handOverLans();
-        if (!lans.isEmpty()) {
-            LOG.info("this host shuts down, and leaves {} to the other gateways", Prefix.joined(lans));
-        }
-        if (hadInstances || !lans.isEmpty()) {
-            Thread.sleep(LAST_ROUNDS.toMillis());
+    private static void handOver(Agent agent, Subsystems subsystems) throws InterruptedException {
+        boolean changed = agent.say((offered, view, late) -> {
+   Attachment rest = offered;
+   for (Subsystem subsystem : subsystems.all()) { rest = subsystem.shutDown(rest, view, late); }
+   return rest;
+ });
+ if (changed) {
+Thread.sleep(LAST_ROUNDS.toMillis());
         }
     }
 

@@ -11,11 +11,12 @@ import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.loop.EventQueue;
-import io.onlink.feature.subnet.SubnetSearch;
+import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.state.RejoinFile;
-import io.onlink.feature.subnet.AutoSubnet;
-import io.onlink.feature.workload.Workloads;
 import io.onlink.feature.boot.EarlyAccess;
+import io.onlink.feature.subnet.AutoSubnet;
+import io.onlink.feature.subnet.SubnetSearch;
+import io.onlink.feature.workload.Workloads;
 import io.onlink.linux.model.KernelException;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +28,16 @@ import org.slf4j.LoggerFactory;
  * until the other hosts agree to its choice. That temporary membership then ends, and the agent starts as if the chosen
  * subnet were configured.
  */
-record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRouter router) {
+record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRouter router, Starter starter) {
     private static final Logger LOG = LoggerFactory.getLogger(SearchRun.class);
 
-    /**
-     * Chooses a subnet if necessary. Returns the startup data with this host's subnets, or nothing if the agent has to
+    /** A starter starts one run of gossip, with the features that use it. */
+ interface Starter {
+ void start(GossipSockets sockets, GossipDriver driver) throws KernelException, MembershipException;
+ }
+
+ /**
+ * Chooses a subnet if necessary. Returns the startup data with this host's subnets, or nothing if the agent has to
      * stop or restart first.
      *
      * @param renumber whether to choose anew even if the tunnel already has a subnet
@@ -50,7 +56,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
             return Optional.of(loaded);
         }
         Workloads.removeFiles(loaded.config());
-        Node searching = loaded.node(version.version(), List.of(), loaded.kernel(), Platform.Routing.PLAIN);
+        Node searching = loaded.node(version.version(), List.of(), loaded.kernel(), Carriers.PLAIN, List.of());
         GossipSockets sockets = new GossipSockets(searching.gossipSettings());
         EventQueue events = shared.events();
         Optional<Prefix> chosen;
@@ -70,7 +76,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
                 events.pathsChanged();
                 return valid;
             });
-            Daemon.start(loaded, shared.subsystems(), sockets, driver);
+            starter.start( sockets, driver);
             chosen = search.run(events, this::duringSearch);
             if (chosen.isEmpty() || followsSeed()) {
                 driver.leave();

@@ -23,6 +23,8 @@ import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.route.Protection;
+import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.ListFile;
@@ -32,20 +34,22 @@ import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.state.StoredKeys;
-import io.onlink.feature.subnet.AutoSubnet;
-import io.onlink.feature.grants.GrantAdvice;
-import io.onlink.feature.nat.PublicAddress;
+import io.onlink.extension.HostParts;
+import io.onlink.extension.original.OriginalState;
 import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.grants.GrantAdvice;
+import io.onlink.feature.grants.GrantFiles;
 import io.onlink.feature.kubernetes.ServiceAccount;
+import io.onlink.feature.lan.Lans;
+import io.onlink.feature.nat.PublicAddress;
 import io.onlink.feature.path.PathSettings;
 import io.onlink.feature.report.SeedReport;
 import io.onlink.feature.rotation.KeyReloader;
+import io.onlink.feature.subnet.AutoSubnet;
 import io.onlink.feature.unreachable.NameServers;
 import io.onlink.feature.unreachable.UnreachablePrefixes;
 import io.onlink.host.preflight.ConfigFileCheck;
-import io.onlink.feature.grants.GrantFiles;
 import io.onlink.host.preflight.HostSetup;
-import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -117,7 +121,7 @@ public record Startup(
         memory.returnWith(keys.keyring());
         Ipv4 nodeIp = host.nodeIp(memory.seeds());
         NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(disk, config.nodeName());
-        GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
+        GrantFiles grants = shared.subsystems().provide(GrantFiles.read(config, nodeIp, nodeKey.key()));
         GrantAdvice advice = GrantAdvice.of(config, nodeIp);
         Exclusions exclusions = exclusions(
                 disk,
@@ -144,7 +148,7 @@ public record Startup(
         TunnelSettings links = host.links(nodeIp, auto == null ? config.subnets() : auto.subnets(auto.first()));
         platform.checkFirstStart(config, kernel, linux);
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
-        Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
+        Encryption.Support encryption = shared.subsystems().provide(Encryption.check(config, linux, nodeIp));
         UnreachablePrefixes unreachable = shared.subsystems()
                 .add(new UnreachablePrefixes(config, links, disk, register, () -> NameServers.of(Path.of("/"))));
         PublicAddress publicAddress = publicAddress(config, nodeIp, nodeKey.key(), grants, memory, shared);
@@ -297,15 +301,17 @@ public record Startup(
                 .collect(Collectors.toSet()));
     }
 
-    ClaimPolicy rules() {
-        return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority(), config.acceptLans());
+    HostParts parts() { return new HostParts(links, linux, kernel, original, memory.directory(), memory.facts(), nodeKey, keyProofs, exclusions, register); }
+
+ ClaimPolicy rules() {
+        return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority(), Lans.accepting(config.acceptLans()));
     }
 
     /**
      * Creates the object that wires together this agent's gossip, route updates and kernel access. The agent advertises
      * {@code subnets}, which is empty while this host is still choosing a subnet.
      */
-    Node node(String version, List<Prefix> subnets, Kernel through, Platform.Routing routing) {
+    Node node(String version, List<Prefix> subnets, Kernel through, Carriers carriers, List<Protection> protections) {
         NodeSettings settings = new NodeSettings(
                 new NodeName(config.nodeName()),
                 config.bind().orElse(host.isBesideRoute() ? Ipv4.ANY : links.nodeIp()),
@@ -334,14 +340,13 @@ public record Startup(
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),
-                config.kubernetes() ? ServiceAccount.POD.cluster() : 0,
+                
                 publicAddress.site(),
                 Optional.of(nodeKey));
         return new Node(
                 settings,
                 through,
-                routing.carriers(),
-                routing.protections(),
+                carriers, protections,
                 state,
                 PeerCacheFile.read(config.stateDir()),
                 new SecureRandom());

@@ -7,6 +7,7 @@ import io.onlink.base.config.Setting;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
+import io.onlink.feature.rotation.command.RotationCommands;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 final class CompletionTable {
     private static final String FILES = ":files";
     private static final Set<Option> HOSTS =
-            Set.of(Options.HOST, Options.PEER, Options.PINGED, Options.OWNER, Options.ADDRESS, Options.MEMBER);
+            Set.of(Options.HOST, Options.PEER, Options.PINGED, Options.OWNER, Options.ADDRESS, RotationCommands.MEMBER);
 
     /** A shell command for each key: a command for its arguments, a command and a dash for its flags, or a flag for its values. */
     private final Map<String, String> cases = new TreeMap<>();
@@ -47,7 +48,7 @@ final class CompletionTable {
                         option.name().isEmpty() ? name : option.name(),
                         HOSTS.contains(option)
                                 ? "_onlink_hosts"
-                                : option.equals(Options.GONE) ? "_onlink_gone" : print(values(option)));
+                                : option.equals(RotationCommands.GONE) ? "_onlink_gone" : print(values(option)));
             }
         }
     }

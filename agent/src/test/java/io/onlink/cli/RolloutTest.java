@@ -5,16 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.FreshHost;
+import io.onlink.base.config.Scope;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.Keyring;
+import io.onlink.cli.setup.Rollout;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Streams;
 import io.onlink.command.client.Answers;
-import io.onlink.cli.setup.Rollout;
 import io.onlink.control.InvitationPage;
 import io.onlink.control.MeshWide;
-import io.onlink.feature.report.ReportCodec;
 import io.onlink.core.status.Report;
+import io.onlink.feature.report.ReportCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -54,7 +55,7 @@ class RolloutTest {
     void everySettingThatReachesOtherHostsIsReported() throws Exception {
         // An invitation has the living hosts as its seeds, so hosts do not share the value of that setting.
         Stream<Setting> invited =
-                Stream.of(Setting.values()).filter(InvitationPage::passesOn).filter(one -> one != Setting.SEED);
+                Stream.of(Setting.values()).filter(Scope::isPassedOn).filter(one -> one != Setting.SEED);
         Rollout rollout = rollout("shared-rules=true");
         List<Setting> rolledOut = rollout.meshWide(Stream.of(Setting.values()));
         Map<String, String> own = MeshWide.of(rollout.config(), Keyring.INSECURE, Optional.empty());

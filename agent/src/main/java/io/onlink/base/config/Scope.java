@@ -1,5 +1,6 @@
 package io.onlink.base.config;
 
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -25,4 +26,19 @@ public enum Scope {
     public Stream<Setting> settings() {
         return Stream.of(Setting.values()).filter(setting -> setting.is(this));
     }
+
+    /** Whether an invitation can have this setting of the inviting host. */
+    public static boolean isPassedOn(Setting setting) {
+        return Stream.of(INVITED, INVITED_AS_EXTRA, INVITED_IF_FALSE)
+                        .anyMatch(setting::is)
+                || List.of(
+                                Setting.SEED,
+                                Setting.SUBNET,
+                                Setting.HTTP,
+                                Setting.SHARED_RULES,
+                                Setting.ACCESS,
+                                Setting.ALLOW)
+                        .contains(setting);
+    }
+
 }

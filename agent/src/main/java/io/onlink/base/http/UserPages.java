@@ -64,7 +64,7 @@ public final class UserPages {
     }
 
     /** Those of the endpoints that users get. The endpoints that send packets have limits. {@code members} is the size of the mesh. */
-    static List<Endpoint> among(List<Endpoint> all, IntSupplier members, LongSupplier clock) {
+    public static List<Endpoint> among(List<Endpoint> all, IntSupplier members, LongSupplier clock) {
         Limit pings = new Limit(OPEN_PINGS, () -> PINGS_APART, clock);
         Limit questions =
                 new Limit(OPEN_QUESTIONS, () -> QUESTIONS_APART + FOR_EACH_MEMBER * members.getAsInt(), clock);

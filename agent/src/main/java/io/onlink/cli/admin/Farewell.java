@@ -6,8 +6,8 @@ import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.command.client.AgentWait;
 import io.onlink.cli.query.DoctorChecks;
+import io.onlink.command.client.AgentWait;
 import io.onlink.command.system.HostKeys;
 import io.onlink.core.gossip.GossipDriver;
 import io.onlink.core.gossip.GossipSettings;
@@ -34,7 +34,10 @@ import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.state.StateDirectory;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.grants.GrantFiles;
+import io.onlink.feature.nat.AddressQuestions;
+import io.onlink.feature.nat.NatMappings;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.model.KernelException;
 import java.io.IOException;
@@ -76,10 +79,11 @@ final class Farewell {
     static void announce(Config config) throws ExitException {
         try (NamespaceLock lock = NamespaceLock.take()) {
             GossipSettings settings = settings(config);
-            try (GossipDriver gossip = new GossipDriver(
+            GossipSockets sockets = new GossipSockets(settings);
+ AddressQuestions.answerAt(sockets, AddressQuestions.Adviser.NONE);
+ try (GossipDriver gossip = new GossipDriver(
                     settings,
-                    new GossipSockets(settings),
-                    new Places(config.stateDir()),
+                    sockets, NatMappings::new, new Places(config.stateDir()),
                     (snapshot, at) -> {},
                     new SecureRandom())) {
                 gossip.start();
@@ -100,7 +104,7 @@ final class Farewell {
     private static GossipSettings settings(Config config) throws ExitException, IOException {
         Path state = config.stateDir();
         FactsFile facts = new FactsFile(StateDirectory.of(state));
-        Ipv4 nodeIp = DoctorChecks.nodeIp(config)
+        Ipv4 nodeIp = NodeIp.of(config)
                 .orElseThrow(() -> ExitException.unavailable("this host has no route to them"));
         // A clone must not announce the leave of its original.
         List<String> machine = facts.get(FactsFile.Fact.MACHINE);

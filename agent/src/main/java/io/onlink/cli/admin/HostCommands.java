@@ -77,44 +77,10 @@ public final class HostCommands {
         return call.written(0);
     }
 
-    public static int kubernetes(Invocation call) throws ConfigException, ExitException {
-        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
-        Preparation.run(call.environment(), call.out());
-        return 0;
-    }
 
-    public static int bridge(Invocation call) throws ConfigException, ExitException {
-        Config config = BootSettings.read(
-                call.flags(), call.environment(), call.streams().err()::println);
-        // The packet filter rules that limit access from the mesh are installed before the bridge is created, so that
-        // containers and virtual machines never get an unprotected bridge.
-        EarlyAccess.write(config);
-        call.out().println(EarlyBridge.create(config));
-        Optional<EarlyWorkloads> workloads = EarlyWorkloads.read(config.stateDir());
-        if (workloads.isPresent()) {
-            workloads.get().restore();
-        }
-        return call.written(0);
-    }
 
-    public static int hideLinks(Invocation call) throws ConfigException, ExitException {
-        NetworkManagers.hideLinks(call.config());
-        return 0;
-    }
 
-    public static int containers(Invocation call) throws ConfigException, ExitException {
-        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
-        if (call.has(Options.FOLLOW)) {
-            return ContainersDaemon.run();
-        }
-        EarlyWorkloads.followBridges();
-        return 0;
-    }
 
-    public static int names(Invocation call) throws ConfigException, ExitException {
-        RootFiles.update(AgentLookup.find(call), call.streams().err());
-        return 0;
-    }
 
     public static int config(Invocation call, Outcome outcome) throws ConfigException, ExitException {
         Optional<Setting> only = call.values(Options.KEY).isEmpty()

@@ -88,11 +88,7 @@ public final class ReportCommand {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream to = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         try {
-            var unused = action.run(new Invocation(
-                    call.command(),
-                    List.of(),
-                    call.flags(),
-                    call.environment(),
+            var unused = action.run(call.with(List.of(), call.flags(),
                     new Streams(InputStream.nullInputStream(), to, to, false)));
         } catch (ConfigException | ExitException | NoAnswerException e) {
             to.println(e.getMessage());

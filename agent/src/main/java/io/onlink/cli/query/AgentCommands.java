@@ -97,18 +97,16 @@ public final class AgentCommands {
         String word = call.value(Options.ADDRESS, "");
         if (!call.values(Options.FROM).isEmpty()) {
             WorkloadNames names = new WorkloadNames(AgentLookup.find(call));
-            return show(
-                    call,
-                    names.agent()
+            return names.agent()
                             .explainAccess(
-                                    names.withPort(word), names.first(call.value(Options.FROM, "")), style(call)));
+                                    names.withPort(word), names.first(call.value(Options.FROM, "")), Printout.Style.of(call)).show(call);
         } else if (word.matches("([^:]+|\\[.*]):[^:]+")) {
             throw ExitException.config("explain: '" + Problem.printable(word)
                     + "' is not an address; with a port, name the sender: --from NAME");
         }
         try {
             AgentClient agent = AgentLookup.find(call);
-            return show(call, agent.explain(new WorkloadNames(agent).first(word), style(call)));
+            return agent.explain(new WorkloadNames(agent).first(word), Printout.Style.of(call)).show(call);
         } catch (IllegalArgumentException e) {
             throw ExitException.config("explain: " + e.getMessage());
         } catch (ExitException e) {
@@ -127,77 +125,24 @@ public final class AgentCommands {
             if (!peer.isEmpty()) {
                 throw ExitException.config("paths: give a name or --all, not both");
             }
-            return show(call, AgentLookup.find(call).allPaths(style(call)));
+            return AgentLookup.find(call).allPaths(Printout.Style.of(call)).show(call);
         }
-        return show(
-                call,
-                AgentLookup.find(call)
-                        .paths(peer.isEmpty() ? Optional.empty() : name(call, Options.PEER), tableStyle(call)));
+        return AgentLookup.find(call)
+                        .paths(peer.isEmpty() ? Optional.empty() : name(call, Options.PEER), tableStyle(call)).show(call);
     }
 
     public static int members(Invocation call) throws ConfigException, ExitException {
-        return show(call, AgentLookup.find(call).members(style(call)));
+        return AgentLookup.find(call).members(Printout.Style.of(call)).show(call);
     }
 
-    public static int services(Invocation call) throws ConfigException, ExitException {
-        return show(call, AgentLookup.find(call).services(style(call)));
-    }
 
     public static int history(Invocation call) throws ConfigException, ExitException {
-        return show(call, AgentLookup.find(call).history(style(call)));
+        return AgentLookup.find(call).history(Printout.Style.of(call)).show(call);
     }
 
-    public static int network(Invocation call) throws ConfigException, ExitException {
-        String label = call.value(Options.RUNTIME, "");
-        String problem = label.isEmpty() ? "the runtime is missing" : "there is no runtime '" + label + "'";
-        boolean apply = call.has(Options.APPLY);
-        ContainerRuntime runtime = (label.isEmpty() && apply ? Runtimes.find() : ContainerRuntime.of(label))
-                .orElseThrow(() ->
-                        ExitException.config("network: " + problem + "; give one of " + ContainerRuntime.labels()));
-        AgentClient agent = AgentLookup.find(call);
-        Network network = agent.network(runtime);
-        call.out().print(apply ? Runtimes.connect(runtime, network, agent.location()) + "\n" : runtime.text(network));
-        if (apply && runtime == ContainerRuntime.PODMAN && !Programs.exists("podman")) {
-            call.streams().err().println("onlink: warning: the network's file is there, but podman is not installed");
-        }
-        return call.written(0);
-    }
 
-    /** Gives Podman's network the agent's present values. After a failure, the agent asks again. */
-    public static void updatePodman(AgentClient agent, PrintStream err) {
-        try {
-            if (PodmanNetwork.isMaintained(agent.location())) {
-                PodmanNetwork.update(agent.network(ContainerRuntime.PODMAN));
-            }
-        } catch (ExitException e) {
-            err.println("onlink: warning: Podman's network stays as it is: " + e.text());
-        }
-    }
 
-    /** Returns when the agent has its new subnet, because a restart before that would bring the old one back. */
-    public static int renumber(Invocation call) throws ConfigException, ExitException {
-        AgentClient agent = AgentLookup.find(call);
-        boolean refused = agent.problems().stream()
-                .anyMatch(one -> one.code() == Code.OWN_CLAIM && !one.command().isEmpty());
-        List<Prefix> before = agent.liveStatus().subnets();
-        agent.renumber().print(call.out());
-        if (refused) {
-            Supplier<List<LiveStatus>> unchanged = () -> Stream.of(agent.liveStatus())
-                    .filter(now -> !now.ready() || now.subnets().equals(before))
-                    .toList();
-            if (!AgentWait.untilNone(unchanged, AgentWait.PATIENCE).isEmpty()) {
-                throw ExitException.unavailable("the agent is not ready with a new subnet yet; see 'onlink status'");
-            }
-            updatePodman(agent, call.streams().err());
-        }
-        return 0;
-    }
 
-    /** Succeeds also if the output is lost, because the agent has done its work. */
-    public static int rekey(Invocation call) throws ConfigException, ExitException {
-        AgentLookup.find(call).rekey().print(call.out());
-        return 0;
-    }
 
     /** If the location is uncertain, this fails: the wrong agent might leave. */
     public static int leave(Invocation call) throws ConfigException, ExitException {
@@ -232,17 +177,10 @@ public final class AgentCommands {
         return word.contains(":") ? Ip.parse(word).toString() : new NodeName(word).text();
     }
 
-    private static Printout.Style style(Invocation call) throws ExitException {
-        return call.wantsJson() ? Printout.Style.JSON : Printout.Style.PLAIN;
-    }
 
     /** For pages that have a form of their own for terminals. */
     private static Printout.Style tableStyle(Invocation call) throws ExitException {
-        return call.streams().terminal() && !call.wantsJson() ? Printout.Style.TERMINAL : style(call);
+        return call.streams().terminal() && !call.wantsJson() ? Printout.Style.TERMINAL : Printout.Style.of(call);
     }
 
-    private static int show(Invocation call, Printout page) throws ExitException {
-        page.print(call.out());
-        return call.written(0);
-    }
 }

@@ -32,8 +32,10 @@ import io.onlink.core.status.Problem;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
 import io.onlink.extension.underlay.NetworkCard;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.access.AccessPolicy;
 import io.onlink.feature.access.AccessTable;
+import io.onlink.feature.carrier.CarrierSetup;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.grants.GrantAdvice;
@@ -131,7 +133,7 @@ public final class DoctorChecks {
         this.config = config;
         this.kernel = kernel;
         this.dump = kernel.dump();
-        this.nodeIp = nodeIp(config, dump, kernel);
+        this.nodeIp = NodeIp.of(config, dump, kernel);
 
         if (dump.link(config.tunnel()).isEmpty() && lacksModule("ipip")) {
             problems.add(Code.MODULE
@@ -167,38 +169,13 @@ public final class DoctorChecks {
         unjudged("forwarding, firewall, routes and workloads, because they depend on the node IP and the settings");
     }
 
-    /**
-     * Returns this host's underlay address, as configured or as the agent would detect it from the route to a seed (a
-     * host to contact for joining the mesh). Seeds that are given by host name are ignored.
-     */
-    private static Optional<Ipv4> nodeIp(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
-        Ipv4 target = config.seeds().stream()
-                .flatMap(seed -> seed.address().stream())
-                .findFirst()
-                .orElse(HostSetup.ELSEWHERE);
-        if (config.nodeIp().isPresent()) {
-            return config.nodeIp();
-        }
-        Optional<Ipv4> source = HostSetup.sourceFor(target, dump, kernel);
-        return source.isPresent() && config.sharedNat()
-                ? Optional.of(NetworkCard.address(target, source.get(), kernel, dump, NetworkCard.stored(config)))
-                : source;
-    }
 
-    /** Returns this host's underlay address, as configured or as the agent would detect it from the kernel's routes. */
-    public static Optional<Ipv4> nodeIp(Config config) throws ExitException {
-        try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
-            return nodeIp(config, kernel.dump(), kernel);
-        } catch (KernelException e) {
-            throw ExitException.of(e.errno(), e.text());
-        }
-    }
 
     /** Returns the name of the link that has this host's underlay address, or an empty string if no link has it. */
     public static String underlay(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             Dump dump = kernel.dump();
-            Ip address = nodeIp(config, dump, kernel).orElse(Ipv4.ANY);
+            Ip address = NodeIp.of(config, dump, kernel).orElse(Ipv4.ANY);
             return dump.links().stream()
                     .filter(link -> link.allAddresses().anyMatch(one -> one.ip().equals(address)))
                     .map(Link::name)
@@ -218,7 +195,7 @@ public final class DoctorChecks {
         HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
         TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
         // A random WireGuard key pair can replace this host's real one, because no check depends on the key.
-        Carriers carriers = host.carriers(
+        Carriers carriers = new CarrierSetup(config, new RecordingKernel(kernel, kernel, OriginalState.in(config.stateDir())), kernel).carriers(
                 links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard(), routedNeighbours());
         if (Selection.usesModule(config, Device.WIREGUARD) && !kernel.hasWireGuard()) {
             problems.add(Code.NO_WIREGUARD

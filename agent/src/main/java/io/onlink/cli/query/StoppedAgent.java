@@ -20,9 +20,10 @@ import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.grants.GrantAdvice;
-import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.feature.grants.GrantFiles;
+import io.onlink.host.preflight.ConfigFileCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ public final class StoppedAgent {
     private StoppedAgent() {}
 
     /** What stops the next start, or else what kept the last run out of the mesh. */
-    static Optional<Problem> problem(Config config) {
+    public static Optional<Problem> problem(Config config) {
         boolean hasRun = Files.isReadable(StateFile.NODE_KEY.in(config.stateDir()));
         if (hasRun && isRemoved(config)) {
             return Optional.of(Code.REMOVED
@@ -82,7 +83,7 @@ public final class StoppedAgent {
 
     private static Optional<Ipv4> nodeIp(Config config) {
         try {
-            return DoctorChecks.nodeIp(config);
+            return NodeIp.of(config);
         } catch (ExitException unknown) {
             return config.nodeIp();
         }

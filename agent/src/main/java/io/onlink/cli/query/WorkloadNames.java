@@ -4,6 +4,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.ServiceNames;
 import io.onlink.command.client.AgentClient;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.feature.Features;
 import io.onlink.feature.names.DnsAnswer;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.Network;
@@ -19,18 +20,10 @@ record WorkloadNames(AgentClient agent) {
         if (word.length() > MAX_NAME || !word.matches("[\\w-]{1,63}(\\.[\\w-]{1,63})*") || Ip.isMeant(word)) {
             return List.of();
         }
-        String name = ServiceNames.withoutDomain(word);
-        if (ServiceNames.isName(name)) {
-            List<Ip> instances = agent.instances(name);
-            return instances.isEmpty() || agent.knowsHost(word) ? List.of() : instances;
-        }
-        return Files.exists(ResolverFiles.APPLIED) && !agent.knowsHost(word)
-                ? DnsAnswer.ask(Network.RESOLVER.toString(), name + NodeName.DOMAIN, 1)
-                        .addresses()
-                : List.of();
-    }
+        return Features.all().stream().flatMap(feature -> feature.lookUp(agent, word).stream()).toList();
+ }
 
-    /** The first address, or else the word. */
+ /** The first address, or else the word. */
     String first(String word) {
         return addresses(word).stream().findFirst().map(Ip::toString).orElse(word);
     }

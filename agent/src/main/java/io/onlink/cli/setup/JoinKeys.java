@@ -18,6 +18,7 @@ import io.onlink.core.state.NodeKeyFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.state.StoredKeys;
+import io.onlink.extension.underlay.NodeIp;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -148,7 +149,7 @@ record JoinKeys(Invitation invitation, Config config) {
     void writePublicIp(Ipv4 address) throws ExitException {
         write(
                 FactsFile.Fact.PUBLIC_IP,
-                DoctorChecks.nodeIp(config)
+                NodeIp.of(config)
                         .map(nodeIp -> List.of(nodeIp, address))
                         .orElse(List.of()));
     }

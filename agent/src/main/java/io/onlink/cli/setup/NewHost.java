@@ -7,25 +7,26 @@ import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
+import io.onlink.cli.query.Doctor;
+import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.query.StoppedAgent;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
 import io.onlink.command.call.Outcome;
 import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentWait;
-import io.onlink.cli.query.Doctor;
-import io.onlink.cli.query.DoctorChecks;
-import io.onlink.cli.query.StoppedAgent;
-import io.onlink.feature.workload.command.Containers;
-import io.onlink.feature.hostcheck.command.HostFirewall;
 import io.onlink.command.system.HostSettings;
-import io.onlink.feature.hostcheck.command.NetworkManagers;
-import io.onlink.feature.names.command.ResolverService;
 import io.onlink.command.system.RunMode;
-import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.command.system.Service;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.hostcheck.command.HostFirewall;
+import io.onlink.feature.hostcheck.command.NetworkManagers;
+import io.onlink.feature.names.command.ResolverService;
+import io.onlink.feature.workload.command.Containers;
+import io.onlink.feature.workload.command.Runtimes;
+import io.onlink.feature.workload.command.WorkloadClient;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -221,7 +222,7 @@ final class NewHost {
         }
         try {
             if (!Runtimes.isConnected(runtime)) {
-                out.println(Runtimes.connect(runtime, AgentClient.at(agent).network(runtime), agent));
+                out.println(Runtimes.connect(runtime, new WorkloadClient(AgentClient.at(agent)).network(runtime), agent));
                 outcome.changed();
             }
         } catch (ExitException | NoAnswerException e) {

@@ -3,6 +3,7 @@ package io.onlink.cli.setup;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -21,7 +22,7 @@ record OwnAddresses(List<Ipv4> all, Optional<Ipv4> outward) {
     static OwnAddresses read() throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
             Dump dump = kernel.dump();
-            Optional<Ipv4> outward = HostSetup.sourceFor(HostSetup.ELSEWHERE, dump, kernel);
+            Optional<Ipv4> outward = NodeIp.sourceFor(NodeIp.ELSEWHERE, dump, kernel);
             return new OwnAddresses(
                     dump.links().stream()
                             .filter(

@@ -10,10 +10,9 @@ import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.admin.Invitation;
+import io.onlink.cli.query.DoctorChecks;
 import io.onlink.command.call.Outcome;
 import io.onlink.command.client.AgentClient;
-import io.onlink.feature.grants.command.OwnGrant;
-import io.onlink.cli.query.DoctorChecks;
 import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostKeys;
 import io.onlink.command.system.HostSettings;
@@ -21,10 +20,8 @@ import io.onlink.command.system.Programs;
 import io.onlink.command.system.Service;
 import io.onlink.command.system.SettingsEdit;
 import io.onlink.core.gossip.MembershipException;
-import io.onlink.feature.nat.NatProbe.Sighting;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
-import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.state.FactsFile;
@@ -34,6 +31,10 @@ import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
+import io.onlink.extension.underlay.NodeIp;
+import io.onlink.feature.grants.Authority;
+import io.onlink.feature.grants.command.OwnGrant;
+import io.onlink.feature.nat.NatProbe.Sighting;
 import io.onlink.feature.report.SeedReport;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -226,7 +227,7 @@ final class Rejoin {
                     .verify(GrantToken.parse(invitation.extras().grant()))
                     .grant();
             List<Ipv4> addresses = Stream.concat(
-                            DoctorChecks.nodeIp(config).stream(),
+                            NodeIp.of(config).stream(),
                             nat.translated().stream().map(Sighting::address).limit(config.sharedNat() ? 0 : 1))
                     .toList();
             if (!fits(present, addresses, NodeKeyFile.read(config.stateDir(), config.nodeName()))

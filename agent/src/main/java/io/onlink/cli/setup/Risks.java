@@ -11,8 +11,6 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.ClaimPolicy;
-import io.onlink.feature.subnet.SubnetPool;
-import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.NodeStateFile;
@@ -20,6 +18,9 @@ import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.carrier.Selection;
+import io.onlink.feature.grants.Authority;
+import io.onlink.feature.lan.Lans;
+import io.onlink.feature.subnet.SubnetPool;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -178,7 +179,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 !outside.isEmpty(),
                 "networks of " + Problem.some(outside) + " would lose their routes; first change subnet or lan there");
         boolean newAuthority = changes(Setting.AUTHORITY) && authority.isPresent();
-        ClaimPolicy rules = new ClaimPolicy(after.overlay(), after.minPrefixLength(), authority);
+        ClaimPolicy rules = new ClaimPolicy(after.overlay(), after.minPrefixLength(), authority, Lans.accepting(List.of()));
         List<NodeName> unsigned =
                 mesh.names(peer -> newAuthority && rules.refuse(peer).isPresent());
         add(

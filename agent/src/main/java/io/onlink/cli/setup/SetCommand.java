@@ -37,6 +37,7 @@ import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.names.command.ResolverService;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.command.Containers;
+import io.onlink.feature.workload.command.NetworkCommand;
 import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.host.preflight.ConfigFileCheck;
 import java.io.PrintStream;
@@ -85,7 +86,7 @@ public final class SetCommand {
         List<String> flags = new ArrayList<>();
         call.flags().forEach(flag -> (Assignment.isOne(flag, call) ? words : flags).add(flag));
         SetCommand command = new SetCommand(
-                new Invocation(call.command(), call.own(), flags, call.environment(), call.streams()),
+                call.with(call.own(), flags, call.streams()),
                 outcome,
                 preflight);
         for (String word : words) {
@@ -311,7 +312,7 @@ public final class SetCommand {
         // Missing peers are no reason to send plain text again.
         change.run(edit, force || after.encrypt().compareTo(before.encrypt()) > 0);
         if (network.isPresent()) {
-            AgentCommands.updatePodman(AgentClient.at(after.location()), out);
+            NetworkCommand.updatePodman(AgentClient.at(after.location()), out);
         }
         SettingsAdvice.containers(network, after).ifPresent(out::println);
         Runtimes.check(() -> Runtimes.rangeProblem(after)).ifPresent(problem -> out.println("note: " + problem));

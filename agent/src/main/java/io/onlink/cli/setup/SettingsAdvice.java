@@ -10,12 +10,13 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.command.client.AgentClient;
-import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.command.system.Service;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
+import io.onlink.feature.workload.command.Runtimes;
+import io.onlink.feature.workload.command.WorkloadClient;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -121,7 +122,7 @@ final class SettingsAdvice {
     /** The network of the workloads; empty unless an agent runs and has a subnet. */
     static Optional<Network> network(Config config) {
         try {
-            return Optional.of(AgentClient.at(config.location()).network());
+            return Optional.of(new WorkloadClient(AgentClient.at(config.location())).network());
         } catch (ExitException e) {
             return Optional.empty();
         }

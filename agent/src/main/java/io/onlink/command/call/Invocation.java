@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,12 +26,14 @@ import java.util.stream.Stream;
  *
  * @param own the options that the command reads itself
  * @param flags all other words, for {@link ConfigReader}; each flag has the form {@code --key=value}
+ * @param whyStopped says from this host's files why its agent is not in the mesh, for a command that finds no agent
  */
 public record Invocation(
-        Command command, List<Word> own, List<String> flags, Map<String, String> environment, Streams streams) {
-    public static Invocation parse(
-            Command command, List<String> words, Map<String, String> environment, Streams streams) {
-        List<Option> options =
+        Command command, List<Word> own, List<String> flags, Map<String, String> environment, Streams streams, Function<Config, Optional<Problem>> whyStopped) {
+
+ public static Invocation parse(
+            Command command, List<String> words, Map<String, String> environment, Streams streams, Function<Config, Optional<Problem>> whyStopped) {
+ List<Option> options =
                 command.options().stream().filter(one -> one.setting() == null).toList();
         List<String> switches = options.stream()
                 .filter(one -> one.label().isEmpty())
@@ -52,7 +56,7 @@ public record Invocation(
                 flags.add(word.text());
             }
         }
-        return new Invocation(command, own, flags, environment, streams);
+        return new Invocation(command, own, flags, environment, streams, whyStopped);
     }
 
     /**
@@ -72,7 +76,12 @@ public record Invocation(
         }
     }
 
-    /** One value for each time that the option is given; a missing value is an empty text. */
+    /** Returns this call with other words and streams. */
+ public Invocation with(List<Word> otherOwn, List<String> otherFlags, Streams others) {
+ return new Invocation(command, otherOwn, otherFlags, environment, others, whyStopped);
+ }
+
+ /** One value for each time that the option is given; a missing value is an empty text. */
     public List<String> values(Option option) {
         return own.stream()
                 .filter(word -> word.name().equals(option.name()))

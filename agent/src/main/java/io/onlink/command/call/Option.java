@@ -23,11 +23,11 @@ public record Option(
         return help.contains(REPEATABLE);
     }
 
-    static Option optional(String name, String label, String help) {
+    public static Option optional(String name, String label, String help) {
         return new Option(name, label, false, null, help);
     }
 
-    static Option required(String name, String label, String help) {
+    public static Option required(String name, String label, String help) {
         return new Option(name, label, true, null, help);
     }
 

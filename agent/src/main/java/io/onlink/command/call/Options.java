@@ -4,6 +4,9 @@ import static io.onlink.command.call.Option.optional;
 import static io.onlink.command.call.Option.required;
 
 import io.onlink.base.config.Listen;
+import io.onlink.base.config.Setting;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The options that commands read themselves. All other flags are settings. */
 public final class Options {
@@ -37,24 +40,12 @@ public final class Options {
             "Send the alerts to your Alertmanager; none ends that.\nDefault: the choice of the last run.");
     public static final Option WEBHOOK =
             optional("--webhook", "URL", "Start an Alertmanager that posts the alerts to this URL; none ends that.");
-    public static final Option APPLY = optional("--apply", "", "Create or update the network instead of printing how.");
-    public static final Option FOLLOW =
-            optional("--follow", "", "Keep running, and keep the names and services of the containers current.");
-    public static final Option DRAINED =
-            optional("", "SERVICE", "The name of a service.\nDefault: all services of this host.");
-    public static final Option UNDO = optional("--undo", "", "Put the instances back into DNS.");
-    public static final Option UNTIL_RESTART = optional(
-            "--until-restart", "", "Drain all services until the agent starts again, and wait only 5 s for the peers.");
     public static final Option YES = optional("--yes", "", "Do not ask.");
     public static final Option ADDRESS = required(
             "",
             "ADDRESS",
             "An IPv4 or IPv6 address, or the name of a host, workload or service. With --from, a port follows: ADDRESS:5432, ADDRESS:udp/53 or ADDRESS:icmp.");
     public static final Option FROM = optional("--from", "NAME", "The host or the address that opens the connection.");
-    public static final Option RUNTIME = required(
-            "",
-            "RUNTIME",
-            "docker, podman or cni. docker-27 is another name of docker. Without it, --apply takes Docker if that runs, or else Podman.");
 
     public static final Option GRANTS = optional(
             "--grants",
@@ -109,9 +100,6 @@ public final class Options {
             "--authority",
             "DIR",
             "Sign with the key in this directory.\nDefault: /etc/onlink/authority, if it exists.");
-    public static final Option FORCE = optional("--force", "", "Leave hosts behind that cannot get the new key.");
-    public static final Option KEEP_KEY =
-            optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");
     public static final Option ASSIGNMENTS = optional(
             "",
             "KEY=VALUE...",
@@ -125,11 +113,22 @@ public final class Options {
     public static final Option OVERLAPPING =
             optional("--force", "", "Join even if this host uses a network inside the mesh's overlay.");
     public static final Option BRIEF = optional("--brief", "", "Say nothing about other hosts and invitations.");
-    public static final Option MEMBER =
-            required("", "NAME", "The name of the host. With grants, also a group such as 'web-*'.");
-    public static final Option GONE = optional("", "NAME...", "The hosts. Default: all that are gone.");
     public static final Option GRANT = required("", "FILE", "The grant file.");
     public static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
 
-    private Options() {}
+    /** A command with these options takes all settings. */
+ public static final List<Option> ALL = Setting.commonFirst().map(Option::of).toList();
+
+ /** These options say where the agent is. */
+ public static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
+
+ /** These are the options of a command that prints a page of the agent. */
+ public static final List<Option> PAGE = with(PLACE, JSON, FORMAT);
+
+ private Options() {}
+
+ public static List<Option> settings(Setting... settings) { return Stream.of(settings).map(Option::of).toList(); }
+
+ /** Returns the options {@code first}, followed by {@code last}. */
+ public static List<Option> with(List<Option> last, Option... first) { return Stream.concat(Stream.of(first), last.stream()).toList(); }
 }

@@ -27,7 +27,7 @@ public final class Outcome {
         int status;
         try {
             status = action.run(
-                    new Invocation(call.command(), call.own(), call.flags(), call.environment(), streams), this);
+                    call.with(call.own(), call.flags(), streams), this);
         } catch (ConfigException e) {
             put("error", e.problems().stream().map(Object::toString).collect(Collectors.joining("\n")));
             throw e;

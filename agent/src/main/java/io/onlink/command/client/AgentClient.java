@@ -14,13 +14,6 @@ import io.onlink.command.system.RunMode;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
-import io.onlink.feature.names.ResolverFiles;
-import io.onlink.feature.rotation.command.job.KeyJob;
-import io.onlink.feature.services.Listing;
-import io.onlink.feature.services.command.ServiceFacts;
-import io.onlink.feature.workload.ContainerRuntime;
-import io.onlink.feature.workload.Network;
-import io.onlink.feature.workload.NetworkFiles;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URLEncoder;
@@ -33,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Everything that a command can ask the running agent. No other class of the commands knows the agent's pages.
+ * Commands ask the running agent through this client. Only this class and the clients of the features, whose names end
+ * with {@code Client}, know the agent's pages.
  *
  * <p>The agent faces the network and runs in a sandbox, but most commands run as root. So this class does not trust an answer. It
  * returns either parsed values, or a {@link Printout} that is only for the user to read. docs/internals/trust.md lists the checks.
@@ -144,9 +139,6 @@ public final class AgentClient {
         return parse(accepted(get("/v1/ip/" + host.orElse(""))).strip(), Ip::parse);
     }
 
-    public Printout services(Printout.Style style) throws ExitException {
-        return page("/v1/services" + style.ending);
-    }
 
     /** Whether a running agent knows a host by this word. */
     public boolean knowsHost(String word) {
@@ -154,49 +146,11 @@ public final class AgentClient {
                 && tryGet("/v1/ip/" + word, page -> page).isPresent();
     }
 
-    /** The first address of each instance to which the name of a service leads. This host's instances come first. */
-    public List<Ip> instances(String service) {
-        return tryGet(
-                        "/v1/services.json",
-                        page -> Tree.parse(page.getBytes(StandardCharsets.UTF_8)).list("services").stream()
-                                .filter(one -> one.text("name").equals(service))
-                                .flatMap(one -> one.list("instances").stream())
-                                .filter(one -> one.text("state").equals(Listing.State.OK.label()))
-                                .flatMap(one -> one.list("addresses").stream().limit(1))
-                                .map(address -> Ip.parse(String.valueOf(address.value())))
-                                .toList())
-                .orElse(List.of());
-    }
 
-    /** Returns the instances, name servers and drained services that the agent knows. */
-    public ServiceFacts serviceFacts() throws ExitException {
-        String services = accepted(get("/v1/services.json"));
-        return parse(accepted(get("/v1/drain.json")), page -> ServiceFacts.parse(page, services));
-    }
 
-    /** Takes this host's instances of a service out of DNS, or puts them back. The empty name stands for all. */
-    public void setDrained(String service, boolean drained) throws ExitException {
-        var unused = post((drained ? "/v1/drain/" : "/v1/undrain/") + service);
-    }
 
-    /** Takes all instances of this host out of DNS until the agent starts again. */
-    public void drainUntilRestart() throws ExitException {
-        var unused = post("/v1/withdraw");
-    }
 
-    /** Tells a running agent that {@code onlink-containers} has written its files. */
-    public void instancesHaveChanged() {
-        var unused = tryAsk("POST", "/v1/instances");
-    }
 
-    /** Whether some host offers a service of this name. */
-    public boolean knowsService(String name) {
-        return tryGet(
-                        "/v1/services.json",
-                        page -> Tree.parse(page.getBytes(StandardCharsets.UTF_8)).list("services").stream()
-                                .anyMatch(one -> one.text("name").equals(name)))
-                .orElse(false);
-    }
 
     public List<Problem> problems() {
         return problemsIfRunning().orElse(List.of());
@@ -284,37 +238,9 @@ public final class AgentClient {
         return parse(accepted(get("/v1/monitoring")), Answers.Targets::parse);
     }
 
-    /** The network of the workloads. It fails if the agent objects to this runtime. The script in the agent's answer is ignored. */
-    public Network network(ContainerRuntime runtime) throws ExitException {
-        var unused = accepted(get("/v1/network/" + runtime.label()));
-        return network();
-    }
 
-    /** The network of the workloads, from the agent's settings and its file {@code subnet.env}. */
-    public Network network() throws ExitException {
-        try {
-            Config config = parse(accepted(get("/v1/settings")), Answers.Settings::parse)
-                    .config(Path.of("/dev/null"));
-            return parse(
-                    new NetworkFiles(agent.runDir(), agent.stateDir()).readEnvironment(),
-                    text -> Network.ofEnvironment(config, text));
-        } catch (ConfigException e) {
-            throw invalid(String.valueOf(e.getMessage()));
-        } catch (IOException e) {
-            throw invalid("subnet.env: " + IoErrors.text(e));
-        }
-    }
 
-    /** The lines for {@code /etc/hosts}. {@code HostsFile.write} leaves out all lines of another form. */
-    public List<String> names() throws ExitException {
-        return accepted(get("/v1/names")).lines().toList();
-    }
 
-    /** Empty if the agent has not computed the files. */
-    public Optional<ResolverFiles> resolverFiles() throws ExitException {
-        Reply reply = get("/v1/dns");
-        return reply.status() == OK ? Optional.of(parse(reply.body(), ResolverFiles::parse)) : Optional.empty();
-    }
 
     public Printout leave() throws ExitException {
         return post("/v1/leave");
@@ -343,25 +269,37 @@ public final class AgentClient {
         return runs;
     }
 
-    /** Starts a job, and returns its identifier. */
-    public UUID start(KeyJob job) throws ExitException {
-        return parse(ofJob(ask("POST", "/v1/keys/" + job.words())).strip(), UUID::fromString);
-    }
 
-    /** What a job has reported after its first {@code lines} lines. */
-    public KeyJob.News news(KeyJob job, UUID id, int lines) throws ExitException {
-        Reply reply = get("/v1/job/" + id + "/" + lines);
-        return parse(ofJob(reply), page -> job.news(page, reply.status() == OK));
-    }
 
-    private static String ofJob(Reply reply) throws ExitException {
-        if (reply.status() != OK && reply.status() != ACCEPTED) {
-            throw new ExitException(1, refusal(reply));
-        }
-        return reply.body();
-    }
 
-    private static String required(Reply reply) throws ExitException {
+    /** Returns the value that {@code parser} reads from a page. This and the next methods are for other clients. */
+ public <T> T value(String page, Function<String, T> parser) throws ExitException { return parse(accepted(get(page)), parser); }
+
+ /** Returns the value that {@code parser} reads from two pages. */
+ public <T> T value(String first, String second, BiFunction<String, String, T> parser) throws ExitException {
+   String body = accepted(get(first));
+   return value(second, other -> parser.apply(body, other));
+ }
+
+ /** Returns the value of a page, or nothing if the running agent has none yet. */
+ public <T> Optional<T> valueIfReady(String page, Function<String, T> parser) throws ExitException {
+   Reply reply = get(page);
+   return reply.status() == OK ? Optional.of(parse(reply.body(), parser)) : Optional.empty();
+ }
+
+ /** Returns the value of a job's page. The second argument of {@code parser} says whether the job has ended. */
+ public <T> T job(String method, String page, BiFunction<String, Boolean, T> parser) throws ExitException {
+   Reply reply = ask(method, page);
+   if (reply.status() != OK && reply.status() != ACCEPTED) {
+     throw new ExitException(1, refusal(reply));
+   }
+   return parse(reply.body(), body -> parser.apply(body, reply.status() == OK));
+ }
+
+ /** Sends a request whose answer does not matter. */
+ public void postIfRunning(String page) { var unused = tryAsk("POST", page); }
+
+ private static String required(Reply reply) throws ExitException {
         if (reply.status() != OK) {
             throw ExitException.unavailable(refusal(reply));
         }
@@ -385,7 +323,7 @@ public final class AgentClient {
                 : reply.body().stripTrailing();
     }
 
-    private <T> T parse(String body, Function<String, T> parser) throws ExitException {
+    public <T> T parse(String body, Function<String, T> parser) throws ExitException {
         try {
             return parser.apply(body);
         } catch (IllegalArgumentException e) {
@@ -393,12 +331,12 @@ public final class AgentClient {
         }
     }
 
-    private ExitException invalid(String cause) {
+    public ExitException invalid(String cause) {
         return ExitException.unavailable("the agent at " + agent.runDir() + " has supplied invalid data: "
                 + Problem.printable(cause) + "; restart the agent, and try again");
     }
 
-    private <T> Optional<T> tryGet(String page, Function<String, T> parser) {
+    public <T> Optional<T> tryGet(String page, Function<String, T> parser) {
         try {
             return tryAsk("GET", page)
                     .filter(reply -> reply.status() == OK)
@@ -409,11 +347,11 @@ public final class AgentClient {
         }
     }
 
-    private Printout page(String page, String... ofOlderAgents) throws ExitException {
+    public Printout page(String page, String... ofOlderAgents) throws ExitException {
         return new Printout(accepted(get(page, ofOlderAgents)));
     }
 
-    private Printout post(String page) throws ExitException {
+    public Printout post(String page) throws ExitException {
         return new Printout(accepted(ask("POST", page)));
     }
 

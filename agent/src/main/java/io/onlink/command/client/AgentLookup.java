@@ -6,7 +6,6 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
-import io.onlink.cli.query.StoppedAgent;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.system.HostSettings;
 import io.onlink.command.system.RunMode;
@@ -101,7 +100,7 @@ public final class AgentLookup {
             }
             Config config =
                     new ConfigReader().read(List.of(Setting.CONFIG.flag() + "=" + settings.file()), call.environment());
-            return config.runDir().equals(agent.runDir()) ? StoppedAgent.problem(config) : Optional.empty();
+            return config.runDir().equals(agent.runDir()) ? call.whyStopped().apply(config) : Optional.empty();
         } catch (ConfigException e) {
             return Optional.of(Code.SETTINGS
                     .error("the settings file has a mistake: " + e.problems().get(0))

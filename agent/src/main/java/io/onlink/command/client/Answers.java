@@ -4,10 +4,10 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.InputText;
+import io.onlink.base.config.Scope;
 import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ipv4;
-import io.onlink.control.InvitationPage;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
@@ -35,7 +35,7 @@ public final class Answers {
      * @param lines the settings that do not have their default
      */
     public record Settings(Optional<Path> file, List<Config.Effective> lines) {
-        static Settings parse(String page) {
+        public static Settings parse(String page) {
             return new Settings(
                     page.lines().findFirst().filter(line -> !line.isEmpty()).map(Path::of),
                     page.lines()
@@ -98,7 +98,7 @@ public final class Answers {
                 if (key.filter(Set.of(Setting.KEY_FILE, Setting.AUTHORITY)::contains)
                         .isPresent()) {
                     files.put(key.get(), Path.of(parts[1]));
-                } else if (key.filter(InvitationPage::passesOn).isPresent()) {
+                } else if (key.filter(Scope::isPassedOn).isPresent()) {
                     // In an invitation, a comma begins the next setting.
                     settings.add(checked(line, "[^,]+"));
                 } else {
@@ -130,7 +130,7 @@ public final class Answers {
                         parts -> parts[0], Collectors.mapping(parts -> parts[1], Collectors.toList())));
     }
 
-    static String checked(String text, String pattern) {
+    public static String checked(String text, String pattern) {
         if (!text.matches("(?s)" + pattern)) {
             throw new IllegalArgumentException("'" + Report.clipped(text, Report.MAX_TEXT) + "' is not expected here");
         }

@@ -1,5 +1,7 @@
 package io.onlink.command.client;
 
+import io.onlink.base.error.ExitException;
+import io.onlink.command.call.Invocation;
 import java.io.PrintStream;
 
 /** Text from the agent that a command only shows to the user. No decision may depend on its words. */
@@ -12,9 +14,13 @@ public record Printout(String text) {
 
         final String ending;
 
-        Style(String ending) {
-            this.ending = ending;
-        }
+        Style(String ending) { this.ending = ending; }
+
+ /** Returns what follows the path of a page in this style. */
+ public String ending() { return ending; }
+
+ /** Returns the style that the user has chosen for a page that has no form for terminals. */
+ public static Style of(Invocation call) throws ExitException { return call.wantsJson() ? JSON : PLAIN; }
     }
 
     /** Ends the last line, if the agent has not. */
@@ -22,4 +28,10 @@ public record Printout(String text) {
         out.print(text.isEmpty() || text.endsWith("\n") ? text : text + "\n");
         out.flush();
     }
+
+/** Prints the text as a command's whole output, and returns the command's exit status. */
+ public int show(Invocation call) throws ExitException {
+ print(call.out());
+ return call.written(0);
+ }
 }

@@ -62,7 +62,7 @@ public final class HostFiles {
         }
     }
 
-    static boolean has(Path file, String text) throws ExitException {
+    public static boolean has(Path file, String text) throws ExitException {
         return Files.isReadable(file) && read(file).equals(text);
     }
 
@@ -76,7 +76,7 @@ public final class HostFiles {
     }
 
     /** Makes a symbolic link, in place of whatever has its name. */
-    static void link(Path file, Path target) throws ExitException {
+    public static void link(Path file, Path target) throws ExitException {
         try {
             if (!Files.isSymbolicLink(file) || !Files.readSymbolicLink(file).equals(target)) {
                 makeDirectory(file.getParent());

@@ -2,7 +2,6 @@ package io.onlink.command.system;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
-import io.onlink.feature.workload.command.DockerNetwork;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +24,9 @@ import java.util.stream.Stream;
  * <p>A program that misses its deadline is killed with its children, and the call throws {@link NoAnswerException}.
  */
 public final class Programs {
+ /** Docker's command always gets this daemon, whatever context the user has chosen. */
+ public static final String DOCKER_HOST = "unix:///run/docker.sock";
+
     /** A shell returns this exit status for a command that does not exist. */
     private static final int NOT_FOUND = 127;
 
@@ -70,7 +72,7 @@ public final class Programs {
     }
 
     /** Runs Onlink's helper script {@code onlink-units} with the subcommand {@code name} and these arguments. */
-    static Result step(String name, String... arguments) {
+    public static Result step(String name, String... arguments) {
         String script = System.getProperty("onlink.launcher.home") + "/bin/onlink-units";
         return run(Stream.concat(Stream.of(script, name), Stream.of(arguments)).toArray(String[]::new));
     }
@@ -98,7 +100,7 @@ public final class Programs {
         builder.environment().put("PATH", PATH);
         // Docker commands must reach this host's daemon, even if the user's Docker context names another host.
         builder.environment().remove("DOCKER_CONTEXT");
-        builder.environment().put("DOCKER_HOST", DockerNetwork.HOST);
+        builder.environment().put("DOCKER_HOST", Programs.DOCKER_HOST);
         find(command.get(0)).ifPresent(file -> builder.command().set(0, file.toString()));
         return builder;
     }

@@ -6,7 +6,6 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.workload.CniFiles;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,9 @@ import java.util.stream.Stream;
 
 /** Installs, starts and queries the systemd service that runs the agent. */
 public final class Service {
+ /** The agent writes a file with this name into the directory of the setting {@code cni}. */
+ private static final String CNI_FILE = "10-onlink.conflist";
+
     public static final String NAME = "onlink";
 
     private static final String ACCESS_UNIT = "onlink-access.service";
@@ -191,7 +193,7 @@ public final class Service {
                 "g " + CNI_GROUP + " -\n",
                 Path.of("/etc/tmpfiles.d/onlink-cni.conf"),
                 "d " + path + "\" 1775 root " + CNI_GROUP + "\n"
-                        + (config.autoSubnet().isPresent() ? "r! " + path + "/" + CniFiles.CONFLIST + "\"\n" : ""),
+                        + (config.autoSubnet().isPresent() ? "r! " + path + "/" + CNI_FILE + "\"\n" : ""),
                 UNIT_DIRECTORY.resolve("onlink.service.d/cni.conf"),
                 "[Service]\nSupplementaryGroups=" + CNI_GROUP + "\nReadWritePaths=" + path + "\"\n");
     }

@@ -25,19 +25,19 @@ public final class Undo {
     }
 
     /** Sets the modification time of an existing undo script to now. */
-    static void touch(String name) {
+    public static void touch(String name) {
         Programs.run("touch", "-c", DIRECTORY.resolve(name).toString());
     }
 
     /** Runs one undo script to revert a failed change, and deletes the script if it succeeds. */
-    static void run(String name) throws ExitException {
+    public static void run(String name) throws ExitException {
         if (Programs.run("/bin/sh", DIRECTORY.resolve(name).toString()).succeeded()) {
             HostFiles.delete(DIRECTORY.resolve(name));
         }
     }
 
     /** Returns whether a script is stored that reverts Onlink's changes to the files of the program {@code name}. */
-    static boolean has(String name) {
+    public static boolean has(String name) {
         return DIRECTORY.resolve(name).toFile().exists();
     }
 

@@ -1,5 +1,13 @@
 package io.onlink.core.gossip;
 
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.mesh.Advertisement;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+
 
 /**
  * Addressing says where the packets for a member go. That is usually the address in the member's record. But a member

@@ -2,6 +2,7 @@ package io.onlink.core.gossip;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
 import java.util.List;

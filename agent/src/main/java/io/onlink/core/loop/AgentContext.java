@@ -1,5 +1,20 @@
 package io.onlink.core.loop;
 
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.KeyProofs;
+import io.onlink.core.route.Reconciler;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.ProbeResults;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
 
 /**
  * The context connects the {@link Agent} to the kernel, to gossip, to the state files and to the features.

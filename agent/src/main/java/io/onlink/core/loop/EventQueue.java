@@ -21,7 +21,7 @@ public final class EventQueue {
     private static final int MAX_ANSWERS = 20_000;
 
     /** All events since the last batch. Null if there was no gossip. */
-    record Batch(
+    public record Batch(
             @Nullable MembershipSnapshot gossip,
             List<Answer> answers,
             List<Advertisement> deleted,

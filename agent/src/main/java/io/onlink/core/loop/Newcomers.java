@@ -1,6 +1,11 @@
 package io.onlink.core.loop;
 
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations.Held;
+import io.onlink.core.mesh.claim.LocalClaim;
+import io.onlink.core.mesh.member.MemberTable;
+import java.util.List;
 
 
 /** A newcomer is a member that wants a subnet. The loop lets this interface answer all newcomers in each pass. */

@@ -38,7 +38,7 @@ import java.util.Set;
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not
  * @param site as in {@link Attachment}
  * @param nodeKey empty only in tests of agents without one
- * @param cluster as in {@link Attachment}
+ 
  */
 public record NodeSettings(
         NodeName name,
@@ -60,7 +60,7 @@ public record NodeSettings(
         String version,
         Set<Feature> features,
         int httpPort,
-        int cluster,
+        
         Site site,
         Optional<NodeKeyPair> nodeKey) {
     /**
@@ -73,6 +73,6 @@ public record NodeSettings(
                 .map(Link::mtu)
                 .orElse(0);
         return new Attachment(
-                lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535), httpPort, cluster, site);
+                lans.stream().filter(dump::isAttachedTo).toList(), Math.min(mtu, 65_535), httpPort, 0, site);
     }
 }

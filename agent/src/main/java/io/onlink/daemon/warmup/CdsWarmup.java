@@ -11,7 +11,11 @@ import io.onlink.command.client.ControlClient;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.Platform;
 import io.onlink.daemon.Startup;
+import io.onlink.extension.AgentParts;
+import io.onlink.extension.Extension;
+import io.onlink.extension.HostParts;
 import io.onlink.extension.original.OriginalState;
+import io.onlink.feature.Features;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -172,7 +176,7 @@ public final class CdsWarmup {
             "--state-dir=" + own
         };
         OnlinkCommand command = new OnlinkCommand(
-                config -> new Daemon(config, build, dryRun(Ipv4.parse(nodeIp), Prefix.parse(subnet)), false).run());
+                config -> new Daemon(config, build, dryRun(Ipv4.parse(nodeIp), Prefix.parse(subnet)), Features.all(), false).run());
         Thread thread = Worker.thread("warmup-" + number, () -> command.run(arguments, Map.of()));
         thread.start();
         return thread;
@@ -195,9 +199,7 @@ public final class CdsWarmup {
             public void checkFirstStart(Config config, Kernel kernel, LinuxKernel linux) {}
 
             @Override
-            public Routing addSubsystems(Startup startup, Daemon.Shared shared) {
-                return Routing.PLAIN;
-            }
+            public void prepare(Extension feature, AgentParts agent, HostParts host) {}
         };
     }
 

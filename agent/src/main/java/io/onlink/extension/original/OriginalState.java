@@ -134,7 +134,7 @@ public final class OriginalState implements Notes {
     }
 
     /** The original values of sysctls below {@code net/ipv4}. {@code ip_forward} comes first, because it changes the others. */
-    synchronized Map<String, Integer> sysctls() {
+    public synchronized Map<String, Integer> sysctls() {
         Map<String, Integer> sysctls = new TreeMap<>(Comparator.comparing((String name) -> !name.equals("ip_forward"))
                 .thenComparing(Comparator.naturalOrder()));
         notes.forEach((name, value) -> {
@@ -145,7 +145,7 @@ public final class OriginalState implements Notes {
         return sysctls;
     }
 
-    synchronized void forgetSysctl(String name) {
+    public synchronized void forgetSysctl(String name) {
         forget(SYSCTL + name);
     }
 

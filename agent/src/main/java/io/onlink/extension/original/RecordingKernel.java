@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RecordingKernel implements Kernel {
     /** The kernel sets this sysctl to 0 when any WireGuard link goes up ({@code wg_open}). */
-    static final String SEND_REDIRECTS = "conf/all/send_redirects";
+    public static final String SEND_REDIRECTS = "conf/all/send_redirects";
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordingKernel.class);
 

@@ -7,13 +7,13 @@ import io.onlink.base.http.Json;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
-import io.onlink.control.Explanation;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.PageText;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -30,7 +30,7 @@ public record AccessPage(Config config, NodeStatus status) {
     Response response(String question, boolean json) {
         try {
             Map<String, Object> facts = facts(flow(URLDecoder.decode(question, StandardCharsets.UTF_8)));
-            return json ? Response.json(Json.text(facts) + "\n") : Response.lines(200, Explanation.text(facts));
+            return json ? Response.json(Json.text(facts) + "\n") : Response.lines(200, PageText.facts(facts));
         } catch (IllegalArgumentException e) {
             return Response.text(400, Problem.printable("explain: " + e.getMessage()));
         }

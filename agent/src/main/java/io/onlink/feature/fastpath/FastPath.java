@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>No lease may outlast a change of the routes, the packet guard, the access rules or the IPsec policies. So there
  * are no leases during a pass of the loop, and {@link #endLeases} follows each change of a policy.
  */
-public final class FastPath implements Subsystem, Protection {
+public final class FastPath implements Subsystem, Protection, PacketGuard.Shortcut {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Path KERNEL_VERSION = Path.of("/proc/sys/kernel/version");
     private static final Logger LOG = LoggerFactory.getLogger(FastPath.class);
@@ -252,6 +252,7 @@ public final class FastPath implements Subsystem, Protection {
     }
 
     /** Returns the fast packets since the agent's start, by the peer's node IP. The bytes include outer headers. */
+    @Override
     public Map<Ipv4, Traffic> traffic() {
         try {
             return parts == null ? Map.of() : parts.leases.traffic();
@@ -299,7 +300,7 @@ public final class FastPath implements Subsystem, Protection {
     }
 
     /** Returns whether traffic with this peer can take the fast path, as a text for {@code onlink explain}. */
-    public String explain(PeerStatus peer, PeerStatus.Route route) {
+    private String reason(PeerStatus peer, PeerStatus.Route route) {
         if (!problems.current().isEmpty()) {
             return "not in use; 'onlink status' says why";
         }
@@ -352,4 +353,11 @@ public final class FastPath implements Subsystem, Protection {
             LOG.warn("cannot release the fast path: {}", IoErrors.text(e));
         }
     }
+
+@Override
+ public void explain(PeerStatus peer, PeerStatus.Route route, Map<String, Object> facts) { facts.put("fast", reason(peer, route)); }
+
+ /** No lease may outlast the routes. */
+ @Override
+ public void beforeLeave() { close(); }
 }

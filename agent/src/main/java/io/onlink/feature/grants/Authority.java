@@ -1,6 +1,10 @@
 package io.onlink.feature.grants;
 
+import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.claim.ClaimPolicy;
+import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.claim.Rejection.Reason;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantCodec;
@@ -18,6 +22,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**

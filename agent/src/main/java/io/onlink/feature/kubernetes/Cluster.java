@@ -9,6 +9,7 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.Code;
@@ -331,4 +332,7 @@ public final class Cluster implements Subsystem {
             withdraw();
         }
     }
+
+@Override
+ public Attachment offer(Attachment attachment) { return attachment.inCluster(id); }
 }

@@ -5,6 +5,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.claim.Lan;
 import io.onlink.core.mesh.claim.LocalConstraints;
 import io.onlink.core.mesh.claim.Ownership;

@@ -218,4 +218,7 @@ public final class NameService implements Subsystem {
     public void close() {
         job.close();
     }
+
+/** This record gives the addresses of the services, in the format of hosts(5). */
+ public record ServiceAnswers(Supplier<String> hostsFile) {}
 }

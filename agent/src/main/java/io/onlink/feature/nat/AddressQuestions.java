@@ -1,5 +1,16 @@
 package io.onlink.feature.nat;
 
+import io.onlink.base.inet.Ip;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.GossipSettings;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.gossip.transport.GossipSockets;
+import io.onlink.core.gossip.wire.FrameType;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 
 /** Agents ask each other from which address their packets come. This class does both parts for one run of gossip. */
 public final class AddressQuestions implements GossipSockets.Observer {

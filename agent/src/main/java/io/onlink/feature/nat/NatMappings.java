@@ -1,6 +1,8 @@
 package io.onlink.feature.nat;
 
 import io.onlink.base.inet.Ipv4;
+import io.onlink.core.gossip.Addressing;
+import io.onlink.core.gossip.GossipIo;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;

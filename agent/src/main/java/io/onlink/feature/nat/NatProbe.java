@@ -61,7 +61,7 @@ public final class NatProbe {
     public record Sighting(Ipv4 member, Ipv4 address, int port, String network, boolean byTcp) {}
 
     /** Both answers to a question from this sender. */
-    static List<byte[]> answers(Contact from, Site own) {
+    public static List<byte[]> answers(Contact from, Site own) {
         byte[] name = own.network().getBytes(StandardCharsets.US_ASCII);
         byte[] datagram = ByteBuffer.allocate(HEAD + name.length)
                 .put((byte) 0)
@@ -76,7 +76,7 @@ public final class NatProbe {
         return List.of(datagram, stream);
     }
 
-    static Optional<Sighting> decode(Ipv4 member, byte[] bytes) {
+    public static Optional<Sighting> decode(Ipv4 member, byte[] bytes) {
         if (bytes.length < HEAD || bytes[HEAD - 1] < 0 || bytes.length < HEAD + bytes[HEAD - 1]) {
             return Optional.empty();
         }

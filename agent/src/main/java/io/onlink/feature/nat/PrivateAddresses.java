@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Member records have public addresses. This knows the private ones that count here, also of members that have died. One thread. */
-final class PrivateAddresses {
+public final class PrivateAddresses {
     private final Site own;
 
     /** A record counts for its own run only, and for questions to any run at its address: it may be false. */

@@ -331,4 +331,8 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
             slow.execute(() -> log.update(problems));
         }
     }
+
+/** Stops the probes, because no IPsec policy would match them once the routes are gone. */
+ @Override
+ public void beforeLeave() { close(); }
 }

@@ -3,11 +3,11 @@ package io.onlink.feature.path;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
-import io.onlink.control.StatusPage;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PeerStatus;
+import io.onlink.extension.PageText;
 import io.onlink.feature.path.probe.Pings;
 import java.util.Comparator;
 import java.util.Locale;
@@ -16,15 +16,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** The pages of {@code onlink ping} and {@code onlink ip}. */
-final class PingPage {
+public final class PingPage {
     private PingPage() {}
 
     /** The address to ping. An empty word means this host, which has a bridge or not. */
-    static Response address(NodeStatus status, String word, boolean bridge) {
+    public static Response address(NodeStatus status, String word, boolean bridge) {
         if (!word.isEmpty() && !status.isSelf(word)) {
             return status.peer(word)
                     .map(peer -> Response.text(200, peer.address().toString()))
-                    .orElseGet(() -> StatusPage.noPeer(status, word));
+                    .orElseGet(() -> PageText.noPeer(status, word));
         }
         return status.self().subnets().stream()
                 .min(Comparator.comparing(Prefix::family))
@@ -33,11 +33,11 @@ final class PingPage {
     }
 
     /** Sends one probe of each family, and has a line for each. The status is 504 if no probe is answered. */
-    static CompletionStage<Response> ping(
+    public static CompletionStage<Response> ping(
             NodeStatus status, String word, BiFunction<NodeName, Family, CompletionStage<Pings.Result>> probe) {
         PeerStatus peer = status.peer(word).orElse(null);
         if (peer == null) {
-            return CompletableFuture.completedStage(StatusPage.noPeer(status, word));
+            return CompletableFuture.completedStage(PageText.noPeer(status, word));
         }
         return peer.paths().stream()
                 .map(path ->

@@ -147,7 +147,7 @@ public final class Requests implements AutoCloseable {
     }
 
     /** Returns false if the message is malformed. */
-    boolean request(long boot, byte[] payload) {
+    public boolean request(long boot, byte[] payload) {
         Request request;
         try {
             request = Request.parseFrom(checked(payload));

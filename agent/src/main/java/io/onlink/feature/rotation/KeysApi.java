@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The pages of {@code onlink key}, {@code remove} and {@code forget}. A POST starts a job and returns its id; the command then fetches its
  * {@link Transcript}. A job goes on if the command ends. No page shows a key.
  */
-final class KeysApi {
+public final class KeysApi {
     private static final int MAX_JOBS = 16;
     private static final String NAME = "[A-Za-z0-9._-]{1,63}";
     private static final String APPROVAL = "(-|[0-9a-f]{128})";

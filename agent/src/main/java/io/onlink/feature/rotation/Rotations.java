@@ -222,4 +222,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     public void close() {
         stop();
     }
+
+@Override
+ public boolean isBusy() { return !isIdle(); }
 }

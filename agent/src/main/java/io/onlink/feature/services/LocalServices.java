@@ -96,16 +96,18 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /**
-     * Reads the instances, and then keeps following them.
-     *
-     * @param first this run's first advertisement
-     * @param rotationIsIdle tells whether a restart would interrupt no change of the mesh key
-     * @param restart begins the next run
-     */
-    public synchronized void start(Advertisement first, BooleanSupplier rotationIsIdle, Runnable restart) {
-        mayRestart = rotationIsIdle;
-        newRun = restart;
-        fitting = instances -> AdvertisementCodec.fitting(first, config.lans(), instances);
+ * Sets how the agent begins a new run after many changes.
+ *
+ * @param isIdle tells whether a restart would interrupt nothing, such as a change of the mesh key
+ */
+ synchronized void restartBy(BooleanSupplier isIdle, Runnable restart) {
+   mayRestart = isIdle;
+   newRun = restart;
+ }
+
+ /** Reads the instances, and then keeps following them. {@code first} is this run's first advertisement. */
+ synchronized void start(Advertisement first) {
+fitting = instances -> AdvertisementCodec.fitting(first, config.lans(), instances);
         sightings = Sighting.of(config, subnets, Sighting.read(config));
         singles.resume(
                 seen(Sighting.Kind.SINGLE),

@@ -5,6 +5,8 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
@@ -17,6 +19,7 @@ import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -41,7 +44,20 @@ public final class Services implements Subsystem {
     }
 
     @Override
-    public void afterPass(PassReport report) {
+ public void begin(Advertisement first) { local.start(first); }
+
+ @Override
+ public Attachment offer(Attachment attachment) { return attachment.offering(local.offered()); }
+
+ /** Without the setting dns, no unit has drained this host. */
+ @Override
+ public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
+   var unused = local.drainUntilRestart();
+   return offer(offered);
+ }
+
+ @Override
+ public void afterPass(PassReport report) {
         ServiceDirectory mesh = new ServiceDirectory(
                 config,
                 report.status().view(),

@@ -5,8 +5,8 @@ import io.onlink.base.http.Json;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.ServiceNames;
-import io.onlink.control.StatusPage;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.extension.PageText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** This class has the pages of {@code onlink services} and {@code onlink drain}; see docs/services.md. */
-final class ServicesPage {
+public final class ServicesPage {
     private ServicesPage() {}
 
     /** {@code services} is empty while this host has no subnet. */
@@ -74,7 +74,7 @@ final class ServicesPage {
                         "no host offers a service; on a host with 'dns: true', give a container in the network onlink the label onlink.service=NAME")
                 : Response.lines(
                         200,
-                        StatusPage.table(
+                        PageText.table(
                                 Stream.concat(Stream.of(List.of("SERVICE", "HOST", "ADDRESSES", "STATE")), rows)
                                         .toList()));
     }

@@ -2,6 +2,9 @@ package io.onlink.feature.subnet;
 
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.mesh.Advertisement;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

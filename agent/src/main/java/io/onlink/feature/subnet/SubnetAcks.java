@@ -1,5 +1,6 @@
 package io.onlink.feature.subnet;
 
+import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Peer;

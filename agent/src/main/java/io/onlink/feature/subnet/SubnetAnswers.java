@@ -1,6 +1,17 @@
 package io.onlink.feature.subnet;
 
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.loop.Newcomers;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations.Held;
+import io.onlink.core.mesh.claim.LocalClaim;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.MemberTable;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 
 /** A host with a subnet tells each host that chooses one whether it agrees, and which subnets are taken. */

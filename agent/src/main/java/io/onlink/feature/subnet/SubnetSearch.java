@@ -122,7 +122,7 @@ public final class SubnetSearch {
     }
 
     /** How long the next step may wait for events, in nanoseconds. */
-    long idle() {
+    public long idle() {
         long now = clock.getAsLong();
         long idle = Math.max(0, Math.min(STEP.toNanos(), choice.untilSettled(now)));
         due = now + idle;
@@ -130,7 +130,7 @@ public final class SubnetSearch {
     }
 
     /** Takes in a batch of events. Returns the subnet once this node has it. */
-    Optional<Prefix> step(EventQueue.Batch batch) {
+    public Optional<Prefix> step(EventQueue.Batch batch) {
         long now = clock.getAsLong();
         if (now - due > STEP.toNanos()) {
             choice.restart(now);

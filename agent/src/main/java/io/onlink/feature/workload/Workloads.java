@@ -241,4 +241,7 @@ public final class Workloads implements Subsystem {
             kernel.close();
         }
     }
+
+/** Another feature wants these rules in the table of the masquerading. */
+ public record NatRules(NftTable rules) {}
 }

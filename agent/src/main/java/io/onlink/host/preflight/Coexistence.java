@@ -98,7 +98,7 @@ public final class Coexistence {
      * Something of another program that receives IPIP packets, such as Calico or a real server of IPVS; empty if there is nothing.
      * An address in this host's own subnet does not count, even if a person has added it.
      */
-    static Optional<String> ipipUser(Config config, Dump dump, Links links) throws KernelException {
+    public static Optional<String> ipipUser(Config config, Dump dump, Links links) throws KernelException {
         String tunnel = config.tunnel();
         List<Prefix> own =
                 config.autoSubnet().isPresent() ? NodeStateFile.subnetsIn(config.stateDir()) : config.subnets();

@@ -26,6 +26,7 @@ import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.underlay.NetworkCard;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.carrier.LocalHost;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.carrier.UdpModule;
@@ -67,8 +68,6 @@ public final class HostSetup {
     /** No route has this destination, so an attempt to delete such a route changes nothing. */
     private static final Prefix NOWHERE = Prefix.parse("255.255.255.255/32");
 
-    /** This address is reserved for documentation (RFC 5737), so the route to it is the default route. */
-    public static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.1");
 
     private static final int MAX_CARDS = 8;
 
@@ -184,58 +183,7 @@ public final class HostSetup {
         return links;
     }
 
-    /**
-     * Returns the carriers that the configuration selects. A carrier is a way to send packets to peers, such as plain
-     * IPIP or WireGuard.
-     *
-     * @param guarded true if the agent's packet filter is off, or can also check carriers other than plain IPIP
-     * @throws ExitException if this host cannot provide the selected carriers
-     */
-    public Carriers carriers(TunnelSettings links, boolean guarded, WireGuardKeyPair keys, Neighbours neighbours)
-            throws ExitException, KernelException {
-        CarrierSettings settings = config.carriers();
-        boolean always = settings.udp() == CarrierSettings.Udp.ALWAYS;
-        if (always && !linux.hasUdpPorts()) {
-            throw ExitException.unavailable(
-                    Privileges.read().userNamespace()
-                            ? "udp: always is impossible, because " + UdpModule.IN_CONTAINER + "; use wireguard: always"
-                            : "udp: always needs the kernel module fou; run 'modprobe fou'");
-        }
-        boolean wireGuardAlways = settings.wireGuard() == CarrierSettings.WireGuard.ALWAYS;
-        boolean wireGuard =
-                Selection.usesModule(config, Device.WIREGUARD) && (guarded || wireGuardAlways) && linux.hasWireGuard();
-        if (wireGuardAlways && !wireGuard) {
-            throw ExitException.unavailable(
-                    "wireguard: always needs the kernel module wireguard, which Linux has since 5.6; run 'modprobe wireguard'");
-        }
-        Carriers carriers = Selection.of(new LocalHost(
-                config,
-                links,
-                always || (guarded && config.probe() && linux.hasUdpPorts()),
-                wireGuard ? Optional.of(keys) : Optional.empty(),
-                neighbours));
-        if (guarded) {
-            return carriers;
-        }
-        if (!carriers.list().stream().allMatch(SharedIpip.class::isInstance)) {
-            throw ExitException.config(
-                    "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
-        }
-        // Here the agent filters packets with tc, which can check only plain IPIP. Links of other tunnel types that an
-        // earlier run of the agent has left are therefore deleted.
-        for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
-            throw ExitException.of(failure.errno(), failure.toString());
-        }
-        return carriers;
-    }
 
-    /**
-     * Returns whether only the missing kernel module fou keeps this host from tunnelling over UDP as a fallback.
-     * {@code guarded} is true if the agent's packet filter is off or can check UDP tunnels.
-     */
-    public boolean waitsForUdp(boolean guarded) {
-        return guarded && Selection.usesModule(config, "fou") && !linux.hasUdpPorts();
-    }
 
     /**
      * Rejects a configured link name that is an alternative name (altname) of an existing link. The kernel would
@@ -441,7 +389,7 @@ public final class HostSetup {
         if (target == null || (confirmed && onFormerCards.isEmpty())) {
             return Optional.empty();
         }
-        Optional<Ipv4> source = sourceFor(target, dump, linux);
+        Optional<Ipv4> source = NodeIp.sourceFor(target, dump, linux);
         // A DHCP client takes a link-local address while it has no lease. The lease usually returns.
         if (source.isEmpty() || source.get().isLinkLocal()) {
             return Optional.empty();
@@ -451,13 +399,6 @@ public final class HostSetup {
         return moves ? Optional.of(now) : Optional.empty();
     }
 
-    /**
-     * Returns the source address of the route to {@code host}. If that address can move between hosts, as with
-     * keepalived, a fixed address of the same interface is preferred.
-     */
-    public static Optional<Ipv4> sourceFor(Ipv4 host, Dump dump, LinuxKernel linux) throws KernelException {
-        return linux.sourceFor(host).filter(Ipv4::isUnicast).map(source -> LinkPlan.fixedAddress(dump, source));
-    }
 
     /**
      * Returns the source address of the route to the first seed (bootstrap peer) whose name resolves. If no name
@@ -472,7 +413,7 @@ public final class HostSetup {
         detectedBy = seed;
         Dump dump = kernel.dump();
         boolean hidden = dump.table().unreachable().stream().anyMatch(dst -> dst.contains(seed));
-        Ipv4 source = sourceFor(seed, dump, linux)
+        Ipv4 source = NodeIp.sourceFor(seed, dump, linux)
                 .orElseThrow(() -> ExitException.unavailable("node-ip: cannot be detected: the route to the seed "
                         + found.get().seed()
                         + (hidden ? " is an unreachable route of the previous run" : " has no source address")
@@ -492,17 +433,17 @@ public final class HostSetup {
         Map<Ipv4, Ipv4> sources = new LinkedHashMap<>();
         Dump dump = kernel.dump();
         for (Advertisement peer : PeerCacheFile.read(config.stateDir())) {
-            sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
+            NodeIp.sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
         }
         if (sources.isEmpty()) {
             // After this host has left the mesh, its stored list of peers is empty, but the file that it keeps for
             // joining again still lists members.
             for (Contact member : RejoinFile.read(config.stateDir())) {
-                sourceFor(member.ip(), dump, linux).ifPresent(source -> sources.put(member.ip(), source));
+                NodeIp.sourceFor(member.ip(), dump, linux).ifPresent(source -> sources.put(member.ip(), source));
             }
         }
         if (config.seeds().isEmpty()) {
-            return firstNodeIp(mostFrequent(sources).map(Map.Entry::getKey).orElse(ELSEWHERE), dump);
+            return firstNodeIp(mostFrequent(sources).map(Map.Entry::getKey).orElse(NodeIp.ELSEWHERE), dump);
         }
         String none = "none of the seeds " + config.seeds() + " resolves to an IPv4 address of another host";
         Map.Entry<Ipv4, Ipv4> route = mostFrequent(sources)
@@ -522,14 +463,14 @@ public final class HostSetup {
      * host without a configured seed (bootstrap peer), such as the first host of a mesh.
      */
     private Ipv4 firstNodeIp(Ipv4 target, Dump dump) throws ExitException, KernelException {
-        Ipv4 source = sourceFor(target, dump, linux)
+        Ipv4 source = NodeIp.sourceFor(target, dump, linux)
                 .orElseThrow(() -> ExitException.config(
                         "node-ip: cannot be detected without a seed or a default route; set --node-ip"));
         detectedBy = target;
         LOG.info(
                 "node IP {} detected by {}",
                 source,
-                target.equals(ELSEWHERE)
+                target.equals(NodeIp.ELSEWHERE)
                         ? "the default route"
                         : "the route to " + target + ", a peer of the previous run");
         return source;

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /** Records what gossip sends. Its clock moves and its timers run only when the test says so. */
-final class ManualIo implements GossipIo {
+public final class ManualIo implements GossipIo {
     final List<Sent> sent = new ArrayList<>();
 
     /** The destinations of all frames, those of other types too. */

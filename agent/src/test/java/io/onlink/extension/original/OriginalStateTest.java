@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class OriginalStateTest {
+public class OriginalStateTest {
     @TempDir
     private Path directory;
 
@@ -26,7 +26,7 @@ class OriginalStateTest {
     }
 
     /** The notes in {@code state-ed694e4}, as if that agent had run here. */
-    static String notesOfEd694e4() throws IOException {
+    public static String notesOfEd694e4() throws IOException {
         try (InputStream file = OriginalStateTest.class.getResourceAsStream("/state-ed694e4/before")) {
             return new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .replaceFirst("here = .*", Matcher.quoteReplacement("here = " + ProcFiles.here()));

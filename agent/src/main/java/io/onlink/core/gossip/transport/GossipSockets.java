@@ -2,6 +2,7 @@ package io.onlink.core.gossip.transport;
 
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.RejectReason;
+import io.onlink.base.crypto.Sessions;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.EventLoops;
@@ -105,7 +106,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
  public Sessions sessions() { return transport.sessions; }
 
  /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
-    void handle(FrameType type, Messenger.Receiver handler) {
+    public void handle(FrameType type, Messenger.Receiver handler) {
         handlers.put(type, handler);
     }
 

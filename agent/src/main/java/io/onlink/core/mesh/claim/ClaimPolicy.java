@@ -7,6 +7,7 @@ import io.onlink.core.mesh.claim.Rejection.Reason;
 import io.onlink.core.mesh.grant.Grant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**

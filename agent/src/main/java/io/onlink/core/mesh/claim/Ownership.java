@@ -40,7 +40,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
      *
      * @param self this node; the owners do not depend on it
      */
-    static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Advertisement self) {
+    public static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Advertisement self) {
         return new Contest(rules, self).decide(claims);
     }
 

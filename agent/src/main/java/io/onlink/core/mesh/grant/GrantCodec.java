@@ -27,7 +27,7 @@ import java.util.Optional;
  *
  * <p>Agents without IPv6 refuse an empty list, so a grant without IPv4 subnets has 0.0.0.0/32 in its first part.
  */
-final class GrantCodec {
+public final class GrantCodec {
     private static final int VERSION = 1;
     private static final int IPV6_VERSION = 2;
 
@@ -39,7 +39,7 @@ final class GrantCodec {
     private GrantCodec() {}
 
     /** The first part, without its signature. */
-    static byte[] encode(Grant grant) {
+    public static byte[] encode(Grant grant) {
         ByteBuffer out = ByteBuffer.allocate(GrantToken.MAX_BYTES);
         out.put((byte) VERSION);
         out.put((byte) grant.node().length());
@@ -57,7 +57,7 @@ final class GrantCodec {
     }
 
     /** The signed first part and the IPv6 part, without the second signature. */
-    static byte[] appendIpv6(byte[] signed, Grant grant) {
+    public static byte[] appendIpv6(byte[] signed, Grant grant) {
         ByteBuffer out = ByteBuffer.allocate(signed.length + GrantToken.MAX_IPV6_BYTES);
         out.put(signed);
         out.put((byte) IPV6_VERSION);
@@ -89,7 +89,7 @@ final class GrantCodec {
      * @throws IllegalArgumentException with the reason, unless the bytes are exactly what {@link #encode} or {@link
      *     #appendIpv6} returns
      */
-    static Grant decode(byte[] bytes) {
+    public static Grant decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         int ipv6 = ipv6Offset(bytes);
         Grant grant;

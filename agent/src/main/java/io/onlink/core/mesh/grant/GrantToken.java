@@ -21,7 +21,7 @@ public record GrantToken(String base64) {
     public static final int MAX_FILE = 4096;
 
     /** Length of an Ed25519 signature (RFC 8032 section 5.1.6), in bytes. */
-    static final int SIGNATURE = 64;
+    public static final int SIGNATURE = 64;
 
     /** No grant. */
     public static final GrantToken NONE = new GrantToken("");

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Warns of the access rules that {@code allow=} or {@code unset allow} drops, because {@code allow+=} may be meant. */
-final class DroppedRules {
+public final class DroppedRules {
     private DroppedRules() {}
 
     /** Lists the rules, and prints the command that restores them. Throws if the user at a terminal declines. */
-    static void confirm(Invocation call, Config before, Config after) throws ExitException {
+    public static void confirm(Invocation call, Config before, Config after) throws ExitException {
         List<String> dropped = onlyIn(before, after);
         if (dropped.isEmpty()) {
             return;

@@ -9,12 +9,14 @@ import io.onlink.command.client.LiveStatus;
 import io.onlink.command.system.HostKeys;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,10 +60,11 @@ record MeshFacts(
         StateDirectory state = StateDirectory.of(config.stateDir());
         Map<NodeName, Advertisement> claims = new HashMap<>();
         PeerCacheFile.read(config.stateDir()).forEach(claim -> claims.put(claim.name(), claim));
-        Map<NodeName, KnownNode> expected = new LinkedHashMap<>();
-        ListFile.nodes(state).last().forEach(node -> expected.put(node.name(), node));
-
-        List<Holder> live = new ArrayList<>(List.of(self.holder()));
+        // A register that has routed to no host yet counts all expected hosts as gone.
+ HostRegister register = new HostRegister(ListFile.hosts(state), node -> false, InstantSource.system(), new HostRegister.Listener() {});
+ Map<NodeName, KnownNode> expected = new LinkedHashMap<>();
+ register.gone().forEach(node -> expected.put(node.name(), node));
+List<Holder> live = new ArrayList<>(List.of(self.holder()));
         Set<String> silent = new HashSet<>();
         for (LiveStatus.Host peer : status.peers()) {
             live.add(live(peer, expected.remove(peer.name()), claims.get(peer.name())));
@@ -70,7 +73,7 @@ record MeshFacts(
             }
         }
         Map<NodeName, List<Prefix>> reserved = new HashMap<>();
-        for (ReservedSubnets.Reserved one : ListFile.reserved(state).last()) {
+        for (ReservedSubnets.Reserved one : register.reserved().oldestFirst()) {
             reserved.computeIfAbsent(one.owner(), name -> new ArrayList<>()).add(one.subnet());
         }
         List<Holder> absent = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.onlink.feature.grants.command;
 import io.onlink.base.config.Config;
 import io.onlink.command.client.AgentClient;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.feature.services.command.ServicesClient;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Locale;
@@ -30,7 +31,7 @@ public final class NameCheck {
         config.allow().forEach(rule -> rule.to().service().ifPresent(services::add));
         config.serviceHosts().forEach(rule -> services.add(rule.services().pattern()));
         String lower = name.toLowerCase(Locale.ROOT);
-        if (services.contains(lower) || agent.knowsService(lower)) {
+        if (services.contains(lower) || new ServicesClient(agent).knowsService(lower)) {
             throw new IllegalArgumentException("a host called " + name + " would hide the service " + lower
                     + NodeName.DOMAIN + "; choose another name, such as " + lower + "-1");
         }

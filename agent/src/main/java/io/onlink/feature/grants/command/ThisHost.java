@@ -13,12 +13,12 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.LiveStatus;
-import io.onlink.cli.query.DoctorChecks;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.state.NodeKeyFile;
 import io.onlink.core.state.NodeStateFile;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.grants.GrantAdvice;
 import java.io.IOException;
 import java.util.List;
@@ -43,7 +43,7 @@ public record ThisHost(
 
     static ThisHost read(Config config, LiveStatus status) throws ExitException {
         Optional<Ipv4> known = config.nodeIp().or(status::nodeIp);
-        Ipv4 nodeIp = (known.isPresent() ? known : DoctorChecks.nodeIp(config))
+        Ipv4 nodeIp = (known.isPresent() ? known : NodeIp.of(config))
                 .orElseThrow(() -> ExitException.config("this host has no route to other hosts; give --node-ip"));
         try {
             return new ThisHost(

@@ -16,11 +16,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** The lookups of {@code onlink doctor}. dnsmasq can run with the right files and still give no answer, and the host may not ask it. */
-final class Lookups {
+public final class Lookups {
     private Lookups() {}
 
     /** The first lookup that fails. Call it only while dnsmasq runs. */
-    static Optional<Problem> problem(Config config) throws ExitException {
+    public static Optional<Problem> problem(Config config) throws ExitException {
         String name = config.nodeName().toLowerCase(Locale.ROOT) + NodeName.DOMAIN;
         String resolver = Network.RESOLVER.toString();
         DnsAnswer own = DnsAnswer.ask(resolver, name, 2);

@@ -2,11 +2,11 @@ package io.onlink.feature.names.command;
 
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
-import io.onlink.cli.query.AgentCommands;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.system.Service;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.workload.command.NetworkCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -18,13 +18,13 @@ public final class RootFiles {
 
     /** Updates dnsmasq, Podman's network and {@code /etc/hosts}. {@code err} gets the warnings. */
     public static void update(AgentClient agent, PrintStream err) throws ExitException {
-        Optional<ResolverFiles> dns = agent.resolverFiles();
+        Optional<ResolverFiles> dns = new NamesClient(agent).resolverFiles();
         if (dns.isPresent() && agent.location().isDefault() && Service.isInstalled()) {
             ResolverService.apply(dns.get(), err);
             ResolverService.copyServices(agent.location().runDir());
         }
-        AgentCommands.updatePodman(agent, err);
-        writeHosts(agent.names());
+        NetworkCommand.updatePodman(agent, err);
+        writeHosts(new NamesClient(agent).names());
     }
 
     /**
@@ -33,11 +33,11 @@ public final class RootFiles {
      */
     public static void updateWithoutRestart(AgentClient agent, PrintStream err) throws ExitException {
         ResolverService.copyServices(agent.location().runDir());
-        Optional<ResolverFiles> dns = agent.resolverFiles();
+        Optional<ResolverFiles> dns = new NamesClient(agent).resolverFiles();
         if (dns.isPresent() && ResolverService.needsOnlyReload(dns.get())) {
             ResolverService.apply(dns.get(), err);
         }
-        writeHosts(agent.names());
+        writeHosts(new NamesClient(agent).names());
     }
 
     /** Makes these lines the content of Onlink's block in {@code /etc/hosts}. No lines remove the block. */

@@ -49,7 +49,7 @@ public final class KeyCommands {
     }
 
     /** Adds the user's option {@code --authority} to the commands that a message advises. */
-    static String withAuthority(Invocation call, String message) {
+    public static String withAuthority(Invocation call, String message) {
         String directory = call.value(Options.APPROVER, "");
         if (directory.isEmpty()) {
             return message;
@@ -66,23 +66,23 @@ public final class KeyCommands {
 
     public static int rotate(Invocation call) throws ConfigException, ExitException {
         KeyCommands commands = new KeyCommands(call);
-        commands.carryOut(commands.plan(KeyJob.planRotation(call.has(Options.FORCE), commands.signs())));
+        commands.carryOut(commands.plan(KeyJob.planRotation(call.has(RotationCommands.FORCE), commands.signs())));
         return call.written(0);
     }
 
     public static int remove(Invocation call) throws ConfigException, ExitException {
-        if (Holder.isGroup(call.value(Options.MEMBER, ""))) {
-            new KeyCommands(call).removeGroup(call.value(Options.MEMBER, ""));
+        if (Holder.isGroup(call.value(RotationCommands.MEMBER, ""))) {
+            new KeyCommands(call).removeGroup(call.value(RotationCommands.MEMBER, ""));
             return call.written(0);
         }
         NodeName name;
         try {
-            name = new NodeName(call.value(Options.MEMBER, ""));
+            name = new NodeName(call.value(RotationCommands.MEMBER, ""));
         } catch (IllegalArgumentException e) {
             throw ExitException.config("remove: give the name of a host; " + e.getMessage());
         }
-        boolean keepKey = call.has(Options.KEEP_KEY);
-        boolean force = call.has(Options.FORCE);
+        boolean keepKey = call.has(RotationCommands.KEEP_KEY);
+        boolean force = call.has(RotationCommands.FORCE);
         boolean yes = call.has(Options.YES);
         KeyCommands commands = new KeyCommands(call);
         commands.revokeListed(name, keepKey);
@@ -163,11 +163,11 @@ public final class KeyCommands {
         }
         String pending = withAuthority(
                 call, "the pool of " + group + " stays taken until 'onlink key rotate' changes the mesh key");
-        if (call.has(Options.KEEP_KEY)) {
+        if (call.has(RotationCommands.KEEP_KEY)) {
             call.out().println("note: " + pending);
             return;
         }
-        KeyJob.Result plan = plan(KeyJob.planRotation(call.has(Options.FORCE), true));
+        KeyJob.Result plan = plan(KeyJob.planRotation(call.has(RotationCommands.FORCE), true));
         if (!call.has(Options.YES) && !confirm("Change the mesh key, which frees the pool of " + group + "?")) {
             throw new ExitException(1, pending);
         }
@@ -192,7 +192,7 @@ public final class KeyCommands {
         boolean yes = call.has(Options.YES);
         List<NodeName> names;
         try {
-            names = call.values(Options.GONE).stream().map(NodeName::new).toList();
+            names = call.values(RotationCommands.GONE).stream().map(NodeName::new).toList();
         } catch (IllegalArgumentException e) {
             throw ExitException.config("forget: give the names of hosts; " + e.getMessage());
         }

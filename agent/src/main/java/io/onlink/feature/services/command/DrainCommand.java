@@ -42,29 +42,29 @@ public final class DrainCommand {
     private static final Set<State> READY = EnumSet.of(State.OK, State.STANDBY);
 
     private final Invocation call;
-    private final AgentClient agent;
+    private final ServicesClient agent;
 
     /** This is the name of the service, or empty for all services. */
     private final String service;
 
     private DrainCommand(Invocation call, AgentClient agent, String service) {
         this.call = call;
-        this.agent = agent;
+        this.agent = new ServicesClient(agent);
         this.service = service;
     }
 
     public static int run(Invocation call) throws ConfigException, ExitException {
         String service;
         try {
-            service = call.values(Options.DRAINED).isEmpty() ? "" : ServiceNames.name(call.value(Options.DRAINED, ""));
+            service = call.values(ServiceCommands.DRAINED).isEmpty() ? "" : ServiceNames.name(call.value(ServiceCommands.DRAINED, ""));
         } catch (IllegalArgumentException e) {
             throw ExitException.config(Problem.printable(String.valueOf(e.getMessage())));
         }
-        if (call.has(Options.UNTIL_RESTART) && (call.has(Options.UNDO) || !service.isEmpty())) {
+        if (call.has(ServiceCommands.UNTIL_RESTART) && (call.has(ServiceCommands.UNDO) || !service.isEmpty())) {
             throw ExitException.config("--until-restart drains all services; give it no service, and no --undo");
         }
         DrainCommand command = new DrainCommand(call, AgentLookup.exact(call), service);
-        return call.written(call.has(Options.UNDO) ? command.undo() : command.drain(call.has(Options.UNTIL_RESTART)));
+        return call.written(call.has(ServiceCommands.UNDO) ? command.undo() : command.drain(call.has(ServiceCommands.UNTIL_RESTART)));
     }
 
     private int drain(boolean untilRestart) throws ExitException {

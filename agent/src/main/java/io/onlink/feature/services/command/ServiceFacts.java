@@ -24,7 +24,7 @@ import java.util.TreeMap;
  */
 public record ServiceFacts(NodeName host, List<String> drained, Map<NodeName, Ipv4> servers, List<Listing> listings) {
     /** Reads the agent's two pages. Throws {@link IllegalArgumentException} for an invalid name or address. */
-    static ServiceFacts parse(String drainJson, String servicesJson) {
+    public static ServiceFacts parse(String drainJson, String servicesJson) {
         Tree drain = Tree.parse(drainJson.getBytes(StandardCharsets.UTF_8));
         Map<NodeName, Ipv4> servers = new TreeMap<>();
         drain.list("servers")

@@ -15,7 +15,6 @@ import java.util.Optional;
 /** The network {@code onlink} in this host's Docker. Docker cannot change a network, so an update deletes it and creates it again. */
 final class DockerNetwork {
     static final Path SOCKET = Path.of("/run/docker.sock");
-    static final String HOST = "unix:///run/docker.sock";
 
     private static final String CREATE = "create Docker's network";
 
@@ -63,7 +62,7 @@ final class DockerNetwork {
         }
         Undo.note(
                 "docker",
-                "unset DOCKER_CONTEXT; export DOCKER_HOST=" + HOST
+                "unset DOCKER_CONTEXT; export DOCKER_HOST=" + Programs.DOCKER_HOST
                         + "\n! docker network inspect onlink >/dev/null 2>&1 || docker network rm onlink");
         return advice + "Docker has the network onlink: docker run --network onlink";
     }

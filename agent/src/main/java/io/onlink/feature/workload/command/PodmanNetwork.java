@@ -38,7 +38,7 @@ public final class PodmanNetwork {
     }
 
     /** Lets the containers use the host's name servers again. */
-    static void dropResolver() throws ExitException {
+    public static void dropResolver() throws ExitException {
         if (present().contains(ContainerRuntime.PODMAN_RESOLVER)) {
             write(present().replace(ContainerRuntime.PODMAN_RESOLVER, ""), false);
         }

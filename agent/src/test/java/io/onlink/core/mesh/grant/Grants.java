@@ -24,7 +24,7 @@ public final class Grants {
         return new Grants(FILES.computeIfAbsent(authority, name -> AuthorityKey.generate()));
     }
 
-    String publicPem() {
+    public String publicPem() {
         return files.publicPem();
     }
 
@@ -34,7 +34,7 @@ public final class Grants {
     }
 
     /** Parses {@code NAME NODE-IP SUBNET...}. */
-    static Grant grant(String line) {
+    public static Grant grant(String line) {
         String[] words = line.trim().split(" +", -1);
         List<Prefix> subnets = Arrays.stream(words).skip(2).map(Prefix::parse).toList();
         return new Grant(words[0], List.of(Ipv4.parse(words[1])), subnets);

@@ -8,14 +8,14 @@ import io.onlink.base.http.Json;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
 import io.onlink.command.client.AgentClient;
-import io.onlink.command.client.Answers;
 import io.onlink.command.client.AgentLookup;
+import io.onlink.command.client.Answers;
 import io.onlink.command.system.HostSettings;
-import io.onlink.control.StatusPage;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
+import io.onlink.extension.PageText;
 import io.onlink.feature.grants.TokenReport;
 import io.onlink.feature.grants.TokenSummary;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ public final class Tokens {
         if (call.wantsJson()) {
             call.out().print(Json.lines(objects));
         } else {
-            call.out().print(objects.isEmpty() ? "This host accepts no join token.\n" : StatusPage.table(rows));
+            call.out().print(objects.isEmpty() ? "This host accepts no join token.\n" : PageText.table(rows));
             reported(tokens.askOthers()).forEach(one -> call.out().println(one.fact()));
         }
         return call.written(0);

@@ -89,11 +89,12 @@ public record KeyJob(String words, String statement) {
 
     /** Starts this job, and passes each line of its output on until the job ends. */
     public Result run(AgentClient agent, Consumer<String> output) throws ExitException {
-        UUID id = agent.start(this);
+        JobClient jobs = new JobClient(agent);
+ UUID id = jobs.start(this);
         List<String> errors = new ArrayList<>();
         Optional<String> proposed = Optional.empty();
         for (int position = 0; ; LockSupport.parkNanos(POLL.toNanos())) {
-            News news = agent.news(this, id, position);
+            News news = jobs.news(this, id, position);
             position += news.lines;
             errors.addAll(news.errors);
             proposed = proposed.or(news::statement);

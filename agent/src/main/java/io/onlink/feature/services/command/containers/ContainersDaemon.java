@@ -7,12 +7,13 @@ import io.onlink.base.error.IoErrors;
 import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.thread.Job;
 import io.onlink.command.client.AgentClient;
-import io.onlink.feature.names.command.RootFiles;
 import io.onlink.command.system.HostFiles;
-import io.onlink.feature.names.command.ResolverService;
-import io.onlink.feature.names.ResolverFiles;
-import io.onlink.feature.workload.RootRequest;
 import io.onlink.feature.boot.EarlyWorkloads;
+import io.onlink.feature.names.ResolverFiles;
+import io.onlink.feature.names.command.ResolverService;
+import io.onlink.feature.names.command.RootFiles;
+import io.onlink.feature.services.command.ServicesClient;
+import io.onlink.feature.workload.RootRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
@@ -47,7 +48,7 @@ public final class ContainersDaemon {
     private final Path runDir = Path.of(Setting.RUN_DIR.defaultText());
     private final AgentClient agent = AgentClient.at(
             new AgentLocation(runDir, Path.of(Setting.STATE_DIR.defaultText()), Setting.TUNNEL.defaultText()));
-    private final Job tellAgent = new Job("tell-agent", agent::instancesHaveChanged);
+    private final Job tellAgent = new Job("tell-agent", new ServicesClient(agent)::instancesHaveChanged);
     private final Job tellDnsmasq = new Job("tell-dnsmasq", this::reloadDnsmasq);
     private final Job request = new Job("request", this::serveRequest);
     private final Job stops = new Job("podman-stops", this::findStops);

@@ -1,0 +1,89 @@
+package io.onlink.feature.grants.command;
+
+import static io.onlink.command.call.Options.ALL;
+import static io.onlink.command.call.Options.PAGE;
+import static io.onlink.command.call.Options.PLACE;
+import static io.onlink.command.call.Options.settings;
+import static io.onlink.command.call.Options.with;
+
+import io.onlink.base.config.Setting;
+import io.onlink.command.call.Command;
+import io.onlink.command.call.Option;
+import io.onlink.command.call.Options;
+import io.onlink.feature.grants.command.token.TokenSetup;
+import io.onlink.feature.grants.command.token.Tokens;
+import java.util.List;
+
+
+/** These commands work with the authority, its grants and join tokens. */
+public final class GrantCommands {
+
+    private static final List<Command> AUTHORITY = List.of(
+            new Command("init", "Commands", List.of(Options.DIR), AuthorityCommand::init, """
+                    Create a key pair: authority.key, which is secret, and authority.pub for every node.
+                    $ onlink authority init /srv/mesh"""),
+            new Command(
+                    "sign",
+                    "Commands",
+                    List.of(Options.DIR, Options.NAME, Options.IPS, Options.SUBNETS, Options.NODE_KEY),
+                    AuthorityCommand::sign,
+                    """
+                    Print a grant for one node, signed with the key in DIR.
+                    $ onlink authority sign /srv/mesh --name b --node-ip 172.16.0.7 --subnet 10.42.2.0/24 --node-key FINGERPRINT > b.grant"""),
+            new Command("show", "Commands", List.of(Options.GRANT, Options.VERIFIER), AuthorityCommand::show, """
+                    Verify a grant and print its contents.
+                    $ onlink authority show b.grant --authority /srv/mesh/authority.pub"""));
+
+    private static final List<Command> TOKENS = List.of(
+            new Command(
+                    "create",
+                    "Commands",
+                    with(
+                            PLACE,
+                            Options.GROUP,
+                            Options.EXPIRES,
+                            Options.INVITER_AT,
+                            Options.POOL,
+                            Options.UNCHECKED,
+                            Options.APPROVER),
+                    TokenSetup::create,
+                    """
+                    Print user data with which new hosts join by themselves. Keep it secret.
+                    Adds an SSH key to root's authorized_keys that can only run 'onlink invite'.
+                    With grants, run it on the authority's host.
+                    $ onlink token create 'web-*' > user-data.yaml"""),
+            new Command("add", "Commands", with(PLACE, Options.INVITER_AT, Options.UNCHECKED), TokenSetup::add, """
+                    Let this host accept a token too, in a mesh without grants.
+                    Reads the user data from standard input, and prints it with this host as a further inviter.
+                    $ (umask 077; ssh root@OTHER-MEMBER onlink token add < user-data.yaml > both.yaml)"""),
+            new Command("list", "Commands", PAGE, Tokens::list, """
+                    Show the join tokens, and whether those of this host work.
+                    To find that out, it logs in to this host's sshd with a temporary key.
+                    $ onlink token list"""),
+            new Command("revoke", "Commands", with(PLACE, Options.TOKEN), Tokens::revoke, """
+                    Stop accepting a token on this host. Hosts that have joined stay.
+                    $ onlink token revoke 3fa1c2d4
+                    $ onlink token revoke 'web-*'"""));
+
+/** The feature adds these commands. */
+public static final List<Command> COMMANDS = List.of(
+                new Command("token", Command.RARE, TOKENS, """
+                        Let the hosts of an autoscaler join by themselves.
+                        $ onlink token create 'web-*' > user-data.yaml"""),
+                new Command("authority", Command.RARE, AUTHORITY, """
+                        Create and check grants, which say what a node may claim.
+                        $ onlink authority init /srv/mesh"""),
+                new Command(
+                        "address",
+                        Command.DETAILS,
+                        with(PAGE, Option.of(Setting.SEED), Option.of(Setting.NODE_IP)),
+                        ThisHost::print,
+                        """
+                        Print the node IP that this host has or would choose: its address outside the mesh.
+                        'onlink ip' prints its address inside the mesh.
+                        With --json, it also prints its name, its public address and its public node key. A grant needs these.
+                        $ onlink address"""));
+
+ private GrantCommands() {}
+
+}
