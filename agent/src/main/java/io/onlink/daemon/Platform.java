@@ -33,7 +33,7 @@ import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.path.Relaying;
 import io.onlink.feature.services.Services;
 import io.onlink.feature.workload.Workloads;
-import io.onlink.host.preflight.Coexistence;
+import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;

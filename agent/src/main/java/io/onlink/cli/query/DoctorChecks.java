@@ -58,7 +58,7 @@ import io.onlink.feature.workload.NetworkRules;
 import io.onlink.feature.workload.command.Containers;
 import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.feature.workload.nft.NatTable;
-import io.onlink.host.preflight.Coexistence;
+import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.preflight.Overlaps;
 import io.onlink.linux.model.Device;

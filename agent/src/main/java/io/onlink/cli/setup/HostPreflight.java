@@ -6,7 +6,7 @@ import io.onlink.command.client.AgentClient;
 import io.onlink.cli.query.DoctorChecks;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.host.preflight.Coexistence;
+import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
 import io.onlink.linux.model.KernelException;

@@ -7,7 +7,6 @@ import io.onlink.core.route.plan.Hop;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.host.preflight.Coexistence;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.RouteMessage;

@@ -30,6 +30,7 @@ import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.carrier.LocalHost;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.carrier.UdpModule;
+import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Device;

@@ -13,6 +13,7 @@ import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.feature.hostcheck.OldRoutes;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Dump;

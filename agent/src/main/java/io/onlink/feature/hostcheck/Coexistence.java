@@ -1,4 +1,4 @@
-package io.onlink.host.preflight;
+package io.onlink.feature.hostcheck;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;

@@ -1,8 +1,7 @@
-package io.onlink.command.client;
+package io.onlink.feature.services.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.feature.services.command.ServiceFacts;
 import io.onlink.released.Recorded070;
 import java.io.IOException;
 import java.nio.file.Files;
