@@ -8,6 +8,7 @@ import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.HttpServer;
 import io.onlink.base.http.Response;
 import io.onlink.cli.admin.HostCommands;
+import io.onlink.cli.query.StoppedAgent;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Streams;
 import io.onlink.core.state.StateFile;
@@ -240,7 +241,7 @@ class AdviceForFlagsTest {
                 CommandTable.root(this::start).subcommand("doctor").orElseThrow(),
                 List.of("--fix"),
                 environment,
-                new Streams(InputStream.nullInputStream(), out, out, false));
+                new Streams(InputStream.nullInputStream(), out, out, false),StoppedAgent::problem);
 
         assertThat(HostCommands.checkedSettings(call).bridge()).contains("mybr0");
         assertThat(HostCommands.checkedSettings(call).cni()).isEmpty();

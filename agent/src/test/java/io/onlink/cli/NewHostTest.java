@@ -12,13 +12,13 @@ import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.admin.Invitation;
 import io.onlink.cli.admin.MonitoringCommand;
-import io.onlink.command.call.Invocation;
-import io.onlink.command.call.Outcome;
-import io.onlink.command.call.Streams;
-import io.onlink.feature.grants.command.AuthorityDirectory;
+import io.onlink.cli.query.StoppedAgent;
 import io.onlink.cli.setup.InitCommand;
 import io.onlink.cli.setup.OneAnswer;
 import io.onlink.cli.setup.Preflight;
+import io.onlink.command.call.Invocation;
+import io.onlink.command.call.Outcome;
+import io.onlink.command.call.Streams;
 import io.onlink.command.system.HostKeys;
 import io.onlink.command.system.Service;
 import io.onlink.core.mesh.NodeName;
@@ -31,6 +31,7 @@ import io.onlink.core.state.NodeKeyFile;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StoredKeys;
+import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.linux.Namespace;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -285,7 +286,7 @@ class NewHostTest {
                         "--run-dir=" + work,
                         "--state-dir=" + work),
                 Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()),
-                streams(""));
+                streams(""),StoppedAgent::problem);
         assertThat(new InitCommand(call, HEALTHY, question -> answers.next()).run(new Outcome()))
                 .isZero();
         assertThat(Files.readString(file("onlink.yaml")).contains("\nencrypt: require\n"))

@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.cli.query.StoppedAgent;
+import io.onlink.cli.setup.Assignment;
+import io.onlink.cli.setup.Rollout;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Streams;
 import io.onlink.command.client.Answers;
-import io.onlink.cli.setup.Assignment;
-import io.onlink.cli.setup.Rollout;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Claims;
@@ -86,7 +87,7 @@ class RolloutLineTest {
                         .orElseThrow(),
                 List.of(),
                 Map.of(),
-                new Streams(InputStream.nullInputStream(), out, out, false));
+                new Streams(InputStream.nullInputStream(), out, out, false),StoppedAgent::problem);
         List<String> settings = List.of(("--subnet=10.42.1.0/24 " + flags).split(" ", -1));
         Rollout rollout = new Rollout(call, FreshHost.reader().read(settings, Map.of()), typed);
         rollout.print(

@@ -8,6 +8,7 @@ import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Scope;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.Keyring;
+import io.onlink.cli.query.StoppedAgent;
 import io.onlink.cli.setup.Rollout;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Streams;
@@ -46,7 +47,7 @@ class RolloutTest {
                                 .orElseThrow(),
                         List.of(),
                         Map.of(),
-                        new Streams(InputStream.nullInputStream(), out, out, false)),
+                        new Streams(InputStream.nullInputStream(), out, out, false),StoppedAgent::problem),
                 config(setting),
                 List.of());
     }

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
+import io.onlink.cli.query.StoppedAgent;
+import io.onlink.cli.setup.Rollout;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Streams;
 import io.onlink.command.client.Answers;
-import io.onlink.cli.setup.Rollout;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
@@ -259,7 +260,7 @@ class SetCommandTest {
         Config config = FreshHost.reader().read(List.of("--encrypt=prefer", "--http=192.0.2.1:5115"), environment);
         Rollout rollout = new Rollout(
                 Invocation.parse(
-                        root.subcommand("set").orElseThrow(), List.of(), Map.of("SUDO_USER", "admin"), streams),
+                        root.subcommand("set").orElseThrow(), List.of(), Map.of("SUDO_USER", "admin"), streams,StoppedAgent::problem),
                 config,
                 List.of());
 

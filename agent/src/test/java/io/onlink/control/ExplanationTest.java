@@ -97,8 +97,7 @@ class ExplanationTest {
         return new Explanation(
                 status.build(),
                 overlay,
-                Optional.empty(),
-                Optional.empty(),
+                Optional.empty(),List.of(),
                 address -> Optional.of(
                         address.family() == Family.IPV6
                                 ? "ol-gre6"

@@ -29,9 +29,10 @@ import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.claim.ChoiceOptions;
 import io.onlink.core.mesh.claim.ClaimPolicy;
-import io.onlink.feature.subnet.SubnetChoice;
-import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.Reconciler;
@@ -51,11 +52,15 @@ import io.onlink.feature.encryption.ipsec.EspProtection;
 import io.onlink.feature.encryption.ipsec.EspReconciler;
 import io.onlink.feature.encryption.ipsec.EspSettings;
 import io.onlink.feature.encryption.xfrm.Xfrm;
+import io.onlink.feature.grants.Authority;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.HostWatch;
+import io.onlink.feature.lan.Lans;
 import io.onlink.feature.path.probe.Prober;
 import io.onlink.feature.path.probe.Target;
 import io.onlink.feature.report.LoopStatus;
+import io.onlink.feature.subnet.SubnetAnswers;
+import io.onlink.feature.subnet.SubnetChoice;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -114,7 +119,7 @@ final class WiredAgent implements AutoCloseable {
                 Optional.empty(),
                 nodeIp -> Optional.of("eth0")
                         .filter(link -> Prefix.of(NODE_IP, 24).contains(nodeIp))));
-        ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority);
+        ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority,Lans.accepting(List.of()));
         Advertisement self = new Advertisement(
                 new NodeName("a"),
                 new Run(6, 1, 5114, "test", Optional.empty()),
@@ -127,13 +132,12 @@ final class WiredAgent implements AutoCloseable {
                         Stream.concat(encrypt(carriers), guard.protections().stream())
                                 .toList())
                 .with(carriers);
-        AgentContext context = new AgentContext(reconciler, new SilentHosts(), events, () -> now)
-                .cachedPeers(PeerCacheFile.read(config.stateDir()))
-                .storePeers(new PeerCacheFile(StateDirectory.of(config.stateDir()))::keep)
-                .askHosts(peer -> events.answered(peer.name(), peer.boot(), Reachability.NO_ANSWER))
-                .paths(WorkingPaths::new, new WorkingPaths())
-                .reportTo(report -> last = report);
-        agent = new Agent(
+        Membership gossip = new SilentHosts();
+ HostRegister register = HostRegister.inMemory();
+ AgentContext context = new AgentContext(reconciler, gossip, events, () -> now, peer -> events.answered(peer.name(), peer.boot(), Reachability.NO_ANSWER), report -> last = report,
+  new AgentContext.Memory(register, Exclusions.none(), KeyProofs.none(), PeerCacheFile.read(config.stateDir()), new PeerCacheFile(StateDirectory.of(config.stateDir()))::keep, own -> {}),
+  LoopSettings.additions(WorkingPaths::new, new WorkingPaths(), new SubnetAnswers(register, gossip, false, now)));
+agent = new Agent(
                 LoopSettings.of(self, links, rules, Set.of(), config.hold(), config.resync(), config.viewMaxAge()),
                 self,
                 context,

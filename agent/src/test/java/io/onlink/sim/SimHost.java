@@ -416,7 +416,6 @@ final class SimHost {
                 "sim",
                 features(),
                 0,
-                0,
                 world.routers().site(this),
                 version == AgentVersion.OLDER ? Optional.empty() : Optional.of(nodeKey));
     }

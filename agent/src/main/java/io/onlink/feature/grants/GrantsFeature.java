@@ -7,8 +7,10 @@ import io.onlink.extension.AgentParts;
 import io.onlink.extension.Extension;
 import io.onlink.extension.HostParts;
 import io.onlink.feature.grants.command.GrantCommands;
+import io.onlink.feature.grants.command.token.TokenCommands;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Stream;
 
 
 /** An authority signs what each host may claim, and join tokens let new hosts invite themselves. */
@@ -16,7 +18,7 @@ public final class GrantsFeature implements Extension {
 
 @Override
 public List<Command> commands() {
-return GrantCommands.COMMANDS;
+return Stream.concat(GrantCommands.COMMANDS.stream(), TokenCommands.COMMANDS.stream()).toList();
 }
 
 @Override

@@ -76,7 +76,7 @@ public final class Lans {
 
     private void offer(Advertisement claim) {
         for (Prefix lan : claim.attachment().lans()) {
-            if (mayOffer(claim, lan)
+            if (mayOffer(here.rules(), claim, lan)
                     && (offers.containsKey(lan) || offers.keySet().stream().noneMatch(lan::overlaps))) {
                 offers.computeIfAbsent(lan, any -> new ArrayList<>()).add(claim.name());
             } else {
@@ -86,8 +86,7 @@ public final class Lans {
     }
 
     /** A host may offer a LAN that is no part of the overlay, and that its grant covers. */
- private boolean mayOffer(Advertisement claim, Prefix lan) {
-   ClaimPolicy rules = here.rules();
+ static boolean mayOffer(ClaimPolicy rules, Advertisement claim, Prefix lan) {
    return lan.base().isUnicast() && lan.last().isUnicast() && rules.overlay().stream().noneMatch(lan::overlaps)
      && (rules.approver().isEmpty() || rules.approver().get().allows(claim, lan));
  }

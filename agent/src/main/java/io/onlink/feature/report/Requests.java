@@ -211,7 +211,7 @@ public final class Requests implements AutoCloseable {
     }
 
     /** Returns false if the message is malformed. A reply that comes too late is not. */
-    boolean reply(long boot, byte[] payload) {
+    public boolean reply(long boot, byte[] payload) {
         Reply reply;
         try {
             reply = Reply.parseFrom(checked(payload));

@@ -18,8 +18,10 @@ import io.onlink.feature.access.AccessControl;
 import io.onlink.feature.names.NameService;
 import io.onlink.feature.services.command.ServiceCommands;
 import io.onlink.feature.services.command.ServicesClient;
+import io.onlink.feature.services.command.containers.ContainersCommand;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 
 /** Hosts offer services, and the name servers of all hosts answer with their healthy instances. */
@@ -27,7 +29,7 @@ public final class ServicesFeature implements Extension {
 
 @Override
 public List<Command> commands() {
-return ServiceCommands.COMMANDS;
+return Stream.concat(ServiceCommands.COMMANDS.stream(), ContainersCommand.COMMANDS.stream()).toList();
 }
 
 @Override

@@ -12,6 +12,7 @@ import io.onlink.core.gossip.swim.State;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
+import io.onlink.feature.nat.NatMappings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -25,7 +26,7 @@ class DeliveryTest {
     private final ManualIo io = new ManualIo();
     private final Delivery delivery = new Delivery(
             new GossipSettings(A.nodeIp(), 5114, List.of(), A, Node.KEYRING, List.of(), Optional.empty()),
-            io,
+            io,NatMappings::new,
             new ForgedRecord(),
             new Hearing(() -> 0, () -> 0),
             new Random(1));

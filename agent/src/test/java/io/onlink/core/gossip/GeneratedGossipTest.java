@@ -13,10 +13,12 @@ import io.onlink.core.gossip.swim.Send;
 import io.onlink.core.gossip.swim.State;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.gossip.wire.GossipCodec;
+import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,8 @@ class GeneratedGossipTest {
         Seeded.cases(Integer.getInteger("gossip.seeds", 40), random -> {
             long now = 0;
             Swim swim = new Swim(now, SELF, Bytes.of(new byte[1]), TOKEN, random);
-            AtomixService atomix = new AtomixService(SELF, event -> {});
+            AtomixService atomix = new AtomixService(SELF, new Seeds(List.of(), SELF, InetAddress::getAllByName), new Idle(), event -> {});
+ atomix.start();
             Bytes commitment = swim.self().proof();
             for (int step = 0; step < 100; step++) {
                 swim.receive(now, contact(random), message(random, commitment));
@@ -89,4 +92,13 @@ class GeneratedGossipTest {
                         .limit(random.nextInt(Member.MAX_ACCUSERS + 1))
                         .toList());
     }
+
+/** The test drives the protocol itself. */
+ private static final class Idle implements AtomixService.Protocol {
+ @Override
+ public void join(Supplier<List<Contact>> seeds) {}
+
+ @Override
+ public void stop() {}
+}
 }

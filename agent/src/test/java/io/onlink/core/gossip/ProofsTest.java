@@ -18,6 +18,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.feature.nat.NatMappings;
 import io.onlink.feature.subnet.SubnetAcks;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ class ProofsTest implements Membership.Listener {
         Advertisement self = KeyedClaim.of("a 192.0.2.1 10.42.1.0/24", NodeKeyPair.generate(random))
                 .features(Set.of(Feature.DETOURS))
                 .signed();
-        a = new GossipDriver(Node.settings(self), io, new NoRejoinStore(), this, random);
+        a = new GossipDriver(Node.settings(self), io,NatMappings::new, new NoRejoinStore(), this, random);
         a.start();
     }
 
@@ -208,7 +209,7 @@ class ProofsTest implements Membership.Listener {
         directly(known, List.of(new Message.News(List.of(winner))));
         Advertisement chooser = Claims.one("c 192.0.2.3 @0");
 
-        a.object(new SubnetAcks.Conflict(chooser, known));
+        a.introduce(known, chooser);
 
         assertThat(io.sent).contains(new ManualIo.Sent(at(chooser), new Message.News(List.of(winner))));
     }

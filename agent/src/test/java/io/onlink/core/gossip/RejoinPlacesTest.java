@@ -10,7 +10,6 @@ import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Site;
 import io.onlink.feature.nat.NatMappings;
-import io.onlink.feature.nat.PrivateAddresses;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -25,7 +24,7 @@ class RejoinPlacesTest implements RejoinStore {
             swim,
             this,
             new NatMappings(
-                    Claims.one("a 192.0.2.1 @0"), new PrivateAddresses(Site.NONE), boot -> Optional.empty(), () -> 0));
+                    Claims.one("a 192.0.2.1 @0"), boot -> Optional.empty(), () -> 0));
     private List<Contact> stored = List.of();
 
     @Override

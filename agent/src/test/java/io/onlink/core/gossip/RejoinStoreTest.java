@@ -3,6 +3,7 @@ package io.onlink.core.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.core.gossip.swim.Contact;
+import io.onlink.feature.nat.NatMappings;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -38,7 +39,7 @@ class RejoinStoreTest extends LoopbackMesh {
         Contact[] places = IntStream.rangeClosed(10, 39).mapToObj(this::member).toArray(Contact[]::new);
         try (GossipDriver driver = new GossipDriver(
                 Node.settings(Node.claim(2, 2, 1, port)),
-                io,
+                io,NatMappings::new,
                 new InMemoryStore(places),
                 (snapshot, at) -> {},
                 new Random(1))) {

@@ -10,9 +10,11 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.HostRegister;
+import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.daemon.Node;
 import io.onlink.feature.path.Paths;
+import io.onlink.feature.subnet.SubnetAnswers;
 import io.onlink.feature.subnet.SubnetChoice;
 import io.onlink.feature.subnet.SubnetSearch;
 import io.onlink.linux.model.KernelException;
@@ -76,17 +78,11 @@ public final class BareAgent {
             Consumer<List<Advertisement>> keep,
             Paths paths,
             Consumer<PassReport> afterPass) {
-        agent = node.agent(node.context(membership, events, clock)
-                .askHosts(askHost)
-                .storePeers(keep)
-                .register(register)
-                .exclusions(exclusions)
-                .paths(paths::table, paths)
-                .reportTo(report -> {
-                    last = report;
-                    afterPass.accept(report);
-                }));
-        due = clock.getAsLong();
+        agent = node.agent(new AgentContext(node.reconciler(), membership, events, clock, askHost, report -> {
+  last = report;
+  afterPass.accept(report);
+ }, node.memory(register, exclusions, KeyProofs.none(), keep), LoopSettings.additions(paths::table, paths, new SubnetAnswers(register, membership, false, clock.getAsLong()))));
+due = clock.getAsLong();
     }
 
     /** Makes the agent look for a subnet that no other host uses, instead of running its main loop. */

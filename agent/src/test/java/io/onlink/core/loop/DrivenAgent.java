@@ -1,16 +1,17 @@
 package io.onlink.core.loop;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.claim.ClaimPolicies;
-import io.onlink.feature.subnet.SubnetAcks;
-import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
@@ -18,7 +19,11 @@ import io.onlink.core.mesh.member.MemoryFiles;
 import io.onlink.core.route.FakeKernel;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.Reconciler;
+import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.feature.grants.Authority;
+import io.onlink.feature.subnet.SubnetAcks;
+import io.onlink.feature.subnet.SubnetAnswers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -88,7 +93,7 @@ public final class DrivenAgent {
 
     private final class Relaying implements Protection {
         @Override
-        public boolean relaysFor(Ip address) {
+        public boolean forwardsFor(Ip address) {
             return relayed.contains(address);
         }
     }
@@ -153,16 +158,11 @@ public final class DrivenAgent {
                 Duration.ofSeconds(30),
                 Duration.ofHours(24));
         reconciler = new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of(new Relaying()));
-        AgentContext context = new AgentContext(reconciler, new FakeMembership(), events, () -> now)
-                .askHosts(peer -> probed.add(peer.name().text()))
-                .reportTo(reports::add)
-                .keyProofs(proofs)
-                .exclusions(exclusions)
-                .register(register)
-                .storeClaim(storedClaims::add)
-                .cachedPeers(cachedPeers)
-                .storePeers(storedPeers::add);
-        agent = new Agent(settings, self, context, ThreadLocalRandom.current());
+        Membership gossip = new FakeMembership();
+ AgentContext context = new AgentContext(reconciler, gossip, events, () -> now, peer -> probed.add(peer.name().text()), reports::add,
+  new AgentContext.Memory(register, exclusions, proofs, cachedPeers, storedPeers::add, storedClaims::add),
+  LoopSettings.additions(() -> PathFacts.NONE, PathFacts.NONE, new SubnetAnswers(register, gossip, false, now)));
+agent = new Agent(settings, self, context, ThreadLocalRandom.current());
     }
 
     /** Advances the fake clock by {@code seconds}, and then lets the agent handle all events in its queue. */
@@ -221,13 +221,14 @@ public final class DrivenAgent {
         }
 
         @Override
-        public void object(SubnetAcks.Conflict conflict) {
-            objections.add(conflict);
+        public void introduce(Advertisement member, Advertisement to) {
+ objections.add(new SubnetAcks.Conflict(to, member));
         }
 
         @Override
-        public void acknowledge(Advertisement chooser) {
-            acknowledged.add(chooser);
+        public void send(Advertisement to, FrameType type, byte[] payload) {
+ assertThat(type).isEqualTo(FrameType.SUBNET_ACK);
+ acknowledged.add(to);
         }
 
         @Override

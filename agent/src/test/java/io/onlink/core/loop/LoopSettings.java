@@ -6,11 +6,15 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.mesh.claim.ClaimPolicy;
+import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.TunnelSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Settings for tests that run the loop without gossip. */
 public final class LoopSettings {
@@ -46,8 +50,12 @@ public final class LoopSettings {
                 self.run().version(),
                 self.features(),
                 0,
-                0,
                 Site.NONE,
                 Optional.empty());
     }
+
+/** Returns the additions of a host that offers nothing, and whose subnet is in its settings. */
+ public static AgentContext.Additions additions(Supplier<PathFacts> paths, ProbeResults probes, Newcomers newcomers) {
+   return new AgentContext.Additions(paths, probes, UnaryOperator.identity(), newcomers, "choose another --subnet");
+ }
 }

@@ -48,7 +48,7 @@ class LansTest {
     private static LocalConstraints accepting(String accepted) {
         LocalConstraints a = Claims.atA();
         ClaimPolicy rules = new ClaimPolicy(
-                a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(), List.of(Prefix.parse(accepted)));
+                a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(),Lans.accepting( List.of(Prefix.parse(accepted))));
         return new LocalConstraints(a.self(), rules, a.connected(), a.reserved(), a.local());
     }
 
@@ -75,7 +75,7 @@ class LansTest {
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false);
+                name -> false,new MemberTable.Observer() {});
         Advertisement standby = offers(B, "192.168.75.0/24");
         members.gossip(
                 new MembershipSnapshot(List.of(standby, offers(C, "192.168.75.0/24")), Set.of(), List.of(), true), 0);
@@ -91,7 +91,7 @@ class LansTest {
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false);
+                name -> false,new MemberTable.Observer() {});
         Advertisement standby = offers(B, "192.168.75.0/24");
         Advertisement gateway = offers(C, "192.168.75.0/24");
         members.gossip(new MembershipSnapshot(List.of(standby, gateway), Set.of(), List.of(), true), 0);
@@ -148,7 +148,7 @@ class LansTest {
     void lanAroundALocalNetworkIsNamed() {
         LocalConstraints a = Claims.atA();
         ClaimPolicy rules =
-                new ClaimPolicy(a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(), List.of(LAN));
+                new ClaimPolicy(a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(),Lans.accepting( List.of(LAN)));
         LocalConstraints here =
                 new LocalConstraints(a.self(), rules, Set.of(Prefix.parse("192.168.75.0/28")), a.reserved(), a.local());
         assertThat(PeerView.of(here, List.of(offers(B, "192.168.75.0/24"))).lans())
@@ -158,11 +158,10 @@ class LansTest {
 
     @Test
     void claimWithoutAGrantOffersNothing() {
-        assertThat(ClaimPolicies.of(
+        assertThat(Lans.mayOffer(ClaimPolicies.of(
                                 List.of(Prefix.parse("10.42.0.0/16")),
                                 8,
-                                Optional.of(Grants.of("ours").authority()))
-                        .mayOffer(Claims.one(B), LAN))
+                                Optional.of(Grants.of("ours").authority())), Claims.one(B), LAN))
                 .isFalse();
     }
 
@@ -178,8 +177,16 @@ class LansTest {
                 new Run(1, 1, 5114, "", Optional.empty()),
                 new Claim(b.nodeIp(), b.subnets(), 1, grant, true, Reservations.NONE),
                 new Capabilities(Set.of(), Attachment.NONE));
-        assertThat(ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.of(signer.authority()))
-                        .mayOffer(claim, LAN))
+        assertThat(Lans.mayOffer(ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.of(signer.authority())), claim, LAN))
                 .isEqualTo(may);
     }
+
+    @ParameterizedTest
+    @CsvSource({"192.168.0.0/16, true", "0.0.0.0/5, false", "192.0.0.0/2, false"})
+    void lanHasOnlyUnicastAddresses(String lan, boolean allowed) {
+        ClaimPolicy withoutGrants = ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty());
+
+        assertThat(Lans.mayOffer(withoutGrants, Claims.one(B), Prefix.parse(lan))).isEqualTo(allowed);
+    }
+
 }

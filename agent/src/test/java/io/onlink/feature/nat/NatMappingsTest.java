@@ -36,7 +36,7 @@ class NatMappingsTest {
     private Optional<Advertisement> known = Optional.empty();
     private long now;
     private final NatMappings mappings = new NatMappings(
-            Claims.one("a 192.0.2.1 10.42.1.0/24"), new PrivateAddresses(Site.NONE), boot -> known, () -> now);
+            Claims.one("a 192.0.2.1 10.42.1.0/24"), boot -> known, () -> now);
 
     private Advertisement learn(KeyedClaim claim) {
         known = Optional.of(mappings.learn(claim.run(7, 1).signed()));
@@ -110,7 +110,7 @@ class NatMappingsTest {
                 new GossipSettings(Ipv4.ANY, 5114, List.of(), self, Node.KEYRING, stored, Optional.empty());
 
         try (GossipDriver gossip =
-                new GossipDriver(settings, new ManualIo(), new NoRejoinStore(), (snapshot, at) -> {}, new Random(1))) {
+                new GossipDriver(settings, new ManualIo(),NatMappings::new, new NoRejoinStore(), (snapshot, at) -> {}, new Random(1))) {
             gossip.start();
             assertThat(gossip.places()).containsExactly(new Contact(Ipv4.parse("192.168.1.10"), 5114, 0));
         }

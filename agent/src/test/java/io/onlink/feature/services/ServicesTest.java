@@ -154,7 +154,8 @@ class ServicesTest {
     void runEndsBeforeNewHostsWouldDoubtItsIncarnation() throws ConfigException {
         AtomicInteger restarts = new AtomicInteger();
         start("service=none");
-        services.local().start(Claims.one("db-1 192.0.2.1 10.42.1.0/24"), () -> true, restarts::incrementAndGet);
+        services.local().restartBy(() -> true, restarts::incrementAndGet);
+services.begin(Claims.one("db-1 192.0.2.1 10.42.1.0/24"));
 
         for (int change = 1; change <= 500; change++) {
             assertThat(restarts).hasValue(0);
@@ -169,7 +170,8 @@ class ServicesTest {
     void runGoesOnWhileAPeerIsAbsentOrAKeyChanges(boolean hasAbsent, boolean idle) throws ConfigException {
         AtomicInteger restarts = new AtomicInteger();
         start("service=none");
-        services.local().start(Claims.one("db-1 192.0.2.1 10.42.1.0/24"), () -> idle, restarts::incrementAndGet);
+        services.local().restartBy(() -> idle, restarts::incrementAndGet);
+services.begin(Claims.one("db-1 192.0.2.1 10.42.1.0/24"));
         absent = hasAbsent ? absent : List.of();
         hear(Map.of());
 
@@ -252,7 +254,8 @@ class ServicesTest {
         NodeKeyPair keys = NodeKeyPair.generate(new SplittableRandom(1));
         Advertisement first = KeyedClaim.of("db-1 192.0.2.1 10.42.1.0/24", keys).signed();
         start("service=none");
-        services.local().start(first, () -> true, () -> {});
+        services.local().restartBy(() -> true, () -> {});
+services.begin(first);
         services.local()
                 .update(
                         IntStream.range(10, 99)

@@ -65,14 +65,15 @@ class SubnetAcksTest {
                 new MemberTable.Policy(Duration.ofMinutes(1), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false);
-        assertThat(due(X)).containsExactly(X);
-        members.gossip(new MembershipSnapshot(List.of(X), Set.of(), List.of(), true), 0);
-        assertThat(members.held(List.of(), acks.promised(), List.of())).isEmpty();
+                name -> false,new MemberTable.Observer() {});
+        SubnetAnswers answers = new SubnetAnswers(HostRegister.inMemory(), new NoGossip(), false, 0);
+ assertThat(due(X)).containsExactly(X);
+ members.gossip(new MembershipSnapshot(List.of(X), Set.of(), List.of(), true), 0);
+        assertThat(answers.held(members, List.of(), acks.promised(), List.of())).isEmpty();
 
         assertThat(due(X, rival)).isEmpty();
         members.gossip(new MembershipSnapshot(List.of(X, rival), Set.of(), List.of(), true), 0);
-        assertThat(members.held(List.of(), acks.promised(), List.of()))
+        assertThat(answers.held(members, List.of(), acks.promised(), List.of()))
                 .containsExactly(new Reservations.Held(X.name(), Prefix.parse("10.42.1.0/24")));
     }
 

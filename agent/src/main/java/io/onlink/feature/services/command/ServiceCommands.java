@@ -16,15 +16,12 @@ import io.onlink.command.call.Options;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.Printout;
 import io.onlink.feature.boot.EarlyWorkloads;
-import io.onlink.feature.services.command.containers.ContainersDaemon;
 import java.util.List;
 import java.util.Map;
 
 
-/** These commands list services, drain them, and follow the containers that offer them. */
+/** These commands list services and drain them. */
 public final class ServiceCommands {
-    public static final Option FOLLOW =
-            Option.optional("--follow", "", "Keep running, and keep the names and services of the containers current.");
     public static final Option DRAINED =
             Option.optional("", "SERVICE", "The name of a service.\nDefault: all services of this host.");
     public static final Option UNDO = Option.optional("--undo", "", "Put the instances back into DNS.");
@@ -48,11 +45,7 @@ public static final List<Command> COMMANDS = List.of(
                         Ends with exit status 1 if a host has not confirmed. The drain lasts until --undo.
                         With a name, --undo also ends with 1 if this host has no working instance of that service.
                         $ onlink drain web
-                        $ onlink drain web --undo"""),
-                new Command("containers", Command.FOR_UNITS, List.of(FOLLOW), ServiceCommands::containers, """
-                        Follow the networks and containers of Docker and Podman. The service runs it.
-                        Without --follow, it only lets new networks pass the filters while the agent is stopped.
-                        $ onlink containers"""));
+                        $ onlink drain web --undo"""));
 
  private ServiceCommands() {}
 
@@ -60,13 +53,5 @@ private static int services(Invocation call) throws ConfigException, ExitExcepti
  return new ServicesClient(AgentLookup.find(call)).services(Printout.Style.of(call)).show(call);
 }
 
-    private static int containers(Invocation call) throws ConfigException, ExitException {
-        new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
-        if (call.has(FOLLOW)) {
-            return ContainersDaemon.run();
-        }
-        EarlyWorkloads.followBridges();
-        return 0;
-    }
 
 }

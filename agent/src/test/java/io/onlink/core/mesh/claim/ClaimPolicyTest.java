@@ -59,11 +59,4 @@ class ClaimPolicyTest {
         assertThat(policy.refuse(b.ranked(1, count)).map(Rejection::reason)).contains(Rejection.Reason.OVERFLOW);
     }
 
-    @ParameterizedTest
-    @CsvSource({"192.168.0.0/16, true", "0.0.0.0/5, false", "192.0.0.0/2, false"})
-    void lanHasOnlyUnicastAddresses(String lan, boolean allowed) {
-        ClaimPolicy withoutGrants = ClaimPolicies.of(OVERLAY, 8, Optional.empty());
-
-        assertThat(withoutGrants.mayOffer(Claims.one(B), Prefix.parse(lan))).isEqualTo(allowed);
-    }
 }

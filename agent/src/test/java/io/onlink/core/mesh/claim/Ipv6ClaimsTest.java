@@ -7,6 +7,7 @@ import io.onlink.base.inet.PrefixLengths;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.Rejection.Reason;
+import io.onlink.feature.lan.Lans;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +19,7 @@ class Ipv6ClaimsTest {
     private static final ClaimPolicy RULES = new ClaimPolicy(
             List.of(Prefix.parse("10.42.0.0/16"), Prefix.parse("f000::/4")),
             new PrefixLengths(8, 48),
-            Optional.empty());
+            Optional.empty(),Lans.accepting(List.of()));
     private static final String A = "a 172.16.0.1 10.42.1.0/24 fd42:1::/64";
     private static final String B = "b 172.16.0.2 fd42:2::/64";
 

@@ -16,6 +16,8 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations;
+import io.onlink.feature.subnet.NoGossip;
+import io.onlink.feature.subnet.SubnetAnswers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,14 +34,16 @@ class MemberTableTest {
     private static final Advertisement D = Claims.one("d 172.16.168.114 10.42.4.0/24");
     private static final Duration HOLD = Duration.ofSeconds(60);
 
-    private MemberTable peers = table(false, true);
+    private final HostRegister register = HostRegister.inMemory();
+ private final SubnetAnswers answers = new SubnetAnswers(register, new NoGossip(), false, 0);
+ private MemberTable peers = table(false, true);
 
-    private static MemberTable table(boolean holdLimitsTunnel, boolean keepWhenIsolated) {
+ private MemberTable table(boolean holdLimitsTunnel, boolean keepWhenIsolated) {
         return new MemberTable(
                 new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true),
                 KeyProofs.none(),
-                HostRegister.inMemory(),
-                name -> false);
+                register,
+                name -> false,answers);
     }
 
     private static long at(double seconds) {
@@ -92,7 +96,7 @@ class MemberTableTest {
                 new MemberTable.Policy(HOLD, false, true, claim -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                B.name()::equals);
+                B.name()::equals,new MemberTable.Observer() {});
         gossip(0, B, C, D);
         gossip(10, C, D);
         ask(10, NO_ANSWER);
@@ -121,7 +125,7 @@ class MemberTableTest {
                 new MemberTable.Policy(HOLD, false, true, claim -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                B.name()::equals);
+                B.name()::equals,new MemberTable.Observer() {});
         gossip(0, B.attached(lan), C, D);
         gossip(10, C, D);
         ask(10, Reachability.LATE);
@@ -140,7 +144,7 @@ class MemberTableTest {
     }
 
     private List<Reservations.Held> held(Reservations.Held... told) {
-        return peers.held(List.of(new Peer(B.name(), B.nodeIp(), B.subnets())), List.of(), List.of(told));
+        return answers.held(peers, List.of(new Peer(B.name(), B.nodeIp(), B.subnets())), List.of(), List.of(told));
     }
 
     @Test

@@ -237,7 +237,7 @@ public class RecipientTest {
                         new MemberTable.Policy(Duration.ZERO, false, true, claim -> true),
                         KeyProofs.none(),
                         HostRegister.inMemory(),
-                        name -> false),
+                        name -> false,new MemberTable.Observer() {}),
                 ClaimPolicies.of(List.of(), 8, Optional.empty()),
                 b.hosts().exclusions,
                 (claim, known) -> {});
