@@ -307,7 +307,7 @@ startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.link
  SignOfLife hosts = Node.signOfLife(sockets, driver, paths.isPresent() ? paths.get() : TunnelQuestions.NONE);
  boolean newMesh = startup.memory().startsNewMesh(startup.keys().keyring());
  AgentContext context = new AgentContext(host.node.reconciler(), driver, events, System::nanoTime,
-   peer -> hosts.ask(peer, answer -> events.answered(peer.name(), peer.boot(), answer)),
+   advert -> hosts.ask(advert, answer -> events.answered(advert.name(), advert.boot(), answer)),
    observers(startup, host, sockets, monitor, router.convergence()),
    host.node.memory(startup.register(), startup.exclusions(), startup.keyProofs(), peerCache::keep),
    new AgentContext.Additions(paths.isPresent() ? paths.get()::table : () -> PathFacts.NONE, paths.isPresent() ? paths.get() : PathFacts.NONE, this::offers,

@@ -25,8 +25,8 @@ record EventRouter(EventQueue events, ConvergenceTimer convergence, ChangeAttrib
     }
 
     @Override
-    public void confirmed(Advertisement claim) {
-        events.confirmed(claim);
+    public void confirmed(Advertisement advert) {
+        events.confirmed(advert);
     }
 
     @Override

@@ -155,7 +155,7 @@ public final class Node {
 
     /** Returns what the loop remembers of earlier runs, and where it stores that for the next one. */
  public AgentContext.Memory memory(HostRegister register, Exclusions exclusions, KeyProofs proofs, Consumer<List<Advertisement>> peerStore) {
-   return new AgentContext.Memory(register, exclusions, proofs, cachedPeers, peerStore, claim -> state.keep(claim.generation(), claim.seniority(), claim.subnets()));
+   return new AgentContext.Memory(register, exclusions, proofs, cachedPeers, peerStore, advert -> state.keep(advert.generation(), advert.seniority(), advert.subnets()));
  }
 
  /** The loop. */

@@ -73,7 +73,7 @@ public final class HistoryRecorder {
 
     /** Sets the peers from before this agent's restart, so that they are not recorded as joining again. */
     public void continueWith(List<Advertisement> stored) {
-        stored.forEach(peer -> previous.put(peer.name(), peer));
+        stored.forEach(advert -> previous.put(advert.name(), advert));
     }
 
     /** Returns the total numbers of peer joins, leaves, failures and flaps that this recorder has seen. */

@@ -118,7 +118,7 @@ final class Farewell {
         List<Advertisement> peers =
                 PeerCacheFile.read(state).stream().map(site::localize).toList();
         GrantToken grant = GrantFiles.read(config, nodeIp, key.key()).grant();
-        if (grant.isNone() && peers.stream().anyMatch(peer -> !peer.grant().isNone())) {
+        if (grant.isNone() && peers.stream().anyMatch(advert -> !advert.grant().isNone())) {
             throw ExitException.unavailable("they have grants, and this host's settings name none");
         }
         NodeName name = new NodeName(config.nodeName());

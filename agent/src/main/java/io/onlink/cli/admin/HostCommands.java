@@ -132,9 +132,9 @@ public final class HostCommands {
         AgentClient agent = AgentClient.at(config.location());
         Set<NodeName> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
         Stream<String> off = PeerCacheFile.readIfAllowed(config.stateDir()).stream()
-                .filter(peer -> !peer.features().contains(Feature.ENCRYPT))
-                .filter(peer -> !(peer.features().contains(Feature.WIREGUARD) && encrypted.contains(peer.name())))
-                .map(peer -> peer.name().text());
+                .filter(advert -> !advert.features().contains(Feature.ENCRYPT))
+                .filter(advert -> !(advert.features().contains(Feature.WIREGUARD) && encrypted.contains(advert.name())))
+                .map(advert -> advert.name().text());
         Stream<String> failing = agent.problems().stream()
                 .filter(problem -> problem.code() == Code.NOT_ENCRYPTED)
                 .map(Problem::subject);

@@ -356,14 +356,14 @@ public final class DoctorChecks {
                 .forEach(route -> subnets.computeIfAbsent(route.gateway(), any -> new ArrayList<>())
                         .add(route.dst()));
         Map<Ipv4, Advertisement> stored = new HashMap<>();
-        PeerCacheFile.read(config.stateDir()).forEach(peer -> stored.put(peer.nodeIp(), peer));
+        PeerCacheFile.read(config.stateDir()).forEach(advert -> stored.put(advert.nodeIp(), advert));
         List<Peer> peers = new ArrayList<>();
         subnets.forEach((gateway, routes) -> {
-            Advertisement peer = stored.get(gateway);
+            Advertisement advert = stored.get(gateway);
             peers.add(
-                    peer == null
+                    advert == null
                             ? new Peer(new NodeName(gateway.toString()), gateway, routes, 0, Set.of(Feature.ENCRYPT))
-                            : new Peer(peer.name(), gateway, routes, 0, peer.features(), 0, List.of(), natTo(peer)));
+                            : new Peer(advert.name(), gateway, routes, 0, advert.features(), 0, List.of(), natTo(advert)));
         });
         PathFacts facts = PathFacts.NONE;
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
@@ -404,13 +404,13 @@ public final class DoctorChecks {
     }
 
     /**
-     * Returns whether this host, {@code peer} or both are behind a NAT whose public address several hosts share. If
+     * Returns whether this host, {@code advert} or both are behind a NAT whose public address several hosts share. If
      * this host is, the checks assume that the NAT separates it even from a peer in the same private network. They then
      * expect WireGuard to that peer, which works whether or not this host's source address is translated.
      */
-    private SharedNat natTo(Advertisement peer) {
-        if (peer.hasPlaceholder()) {
-            return new SharedNat(config.sharedNat(), Optional.of(peer.privateIp()), false, false);
+    private SharedNat natTo(Advertisement advert) {
+        if (advert.hasPlaceholder()) {
+            return new SharedNat(config.sharedNat(), Optional.of(advert.privateIp()), false, false);
         }
         return new SharedNat(config.sharedNat(), Optional.empty(), false, false);
     }

@@ -52,9 +52,9 @@ public record ExpectedHost(Config config, boolean hasGrants) {
         }
         // The route to a seed decides which address is the node IP.
         PeerCacheFile.read(state).stream()
-                .filter(peer -> !peer.isBehindSharedNat())
+                .filter(advert -> !advert.isBehindSharedNat())
                 .limit(1)
-                .forEach(peer -> flags.add("--seed=" + peer.publicGossipIp() + ":" + peer.gossipPort()));
+                .forEach(advert -> flags.add("--seed=" + advert.publicGossipIp() + ":" + advert.gossipPort()));
         return read(call, state, flags);
     }
 

@@ -33,7 +33,7 @@ record LockOut(Config before, Config after, List<Prefix> subnets, Senders sender
         }
         Risks.Mesh mesh = Risks.Mesh.read(before);
         Senders senders = Senders.of(mesh.peers().stream()
-                .map(peer -> new Peer(peer.name(), peer.nodeIp(), peer.subnets()))
+                .map(advert -> new Peer(advert.name(), advert.nodeIp(), advert.subnets()))
                 .toList());
         LockOut check = new LockOut(
                 before, after, before.autoSubnet().isPresent() ? mesh.ownSubnets() : before.subnets(), senders);

@@ -168,9 +168,9 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 "encrypt=off would cut off " + Problem.some(strict) + ", where encryption is required",
                 "set",
                 "encrypt=prefer");
-        List<NodeName> outside = mesh.names(peer ->
-                peer.subnets().stream().anyMatch(subnet -> accepts(before, subnet) && !accepts(after, subnet))
-                        || peer.attachment().lans().stream()
+        List<NodeName> outside = mesh.names(advert ->
+                advert.subnets().stream().anyMatch(subnet -> accepts(before, subnet) && !accepts(after, subnet))
+                        || advert.attachment().lans().stream()
                                 .anyMatch(lan -> covers(before.acceptLans(), List.of(lan))
                                         && !covers(after.acceptLans(), List.of(lan))));
         add(
@@ -181,7 +181,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         boolean newAuthority = changes(Setting.AUTHORITY) && authority.isPresent();
         ClaimPolicy rules = new ClaimPolicy(after.overlay(), after.minPrefixLength(), authority, Lans.accepting(List.of()));
         List<NodeName> unsigned =
-                mesh.names(peer -> newAuthority && rules.refuse(peer).isPresent());
+                mesh.names(advert -> newAuthority && rules.refuse(advert).isPresent());
         add(
                 risks,
                 Risk.Kind.GRANTS,
@@ -219,8 +219,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         if (before.sharedNat() || after.sharedNat()) {
             boolean leavesNeighbours = changes(Setting.PRIVATE_NETWORK)
                     && mesh.peers.stream()
-                            .anyMatch(peer -> before.privateNetwork()
-                                    .equals(Optional.of(peer.attachment().site().network())));
+                            .anyMatch(advert -> before.privateNetwork()
+                                    .equals(Optional.of(advert.attachment().site().network())));
             return before.sharedNat() != after.sharedNat() || leavesNeighbours;
         }
         boolean behindNat =
@@ -240,8 +240,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                         || !mesh.peers.stream().allMatch(Risks::requires));
     }
 
-    private static boolean requires(Advertisement peer) {
-        return peer.features().contains(Feature.ENCRYPT_REQUIRED);
+    private static boolean requires(Advertisement advert) {
+        return advert.features().contains(Feature.ENCRYPT_REQUIRED);
     }
 
     private static boolean allows(Config config, String carrier) {

@@ -61,7 +61,7 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
         boolean editsList = settings.stream().anyMatch(this::isRelative);
         // The command of version 0.4.0 lacks += and -=.
         Set<NodeName> tooOld =
-                names(peers, peer -> editsList && peer.run().version().startsWith("0.4."));
+                names(peers, advert -> editsList && advert.run().version().startsWith("0.4."));
         List<Answers.OtherHost> differing = new ArrayList<>();
         List<NodeName> older = new ArrayList<>();
         List<NodeName> unknown = new ArrayList<>();

@@ -76,7 +76,7 @@ final class SettingsAdvice {
                     .peers()
                     .forEach(peer -> names.add(peer.name().text()));
             PeerCacheFile.readIfAllowed(before.stateDir())
-                    .forEach(peer -> names.add(peer.name().text()));
+                    .forEach(advert -> names.add(advert.name().text()));
             added.stream()
                     .flatMap(rule -> Stream.of(unknownHost(rule.from(), names), wrongTarget(rule.to(), names)))
                     .flatMap(Optional::stream)

@@ -36,7 +36,7 @@ public interface Addressing {
     void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay);
 
     /** Takes each new advertisement, and returns it with the node IP that counts on this host. */
-    Advertisement learn(Advertisement claim);
+    Advertisement learn(Advertisement advert);
 
     /** Takes the live members after each change. */
     void members(List<Advertisement> alive);
@@ -51,7 +51,7 @@ public interface Addressing {
     Optional<Contact> of(Contact member);
 
     /** Returns the same for the address that a member has signed. */
-    Optional<Contact> signed(Advertisement run);
+    Optional<Contact> signed(Advertisement advert);
 
     /** Returns the nearest address of the member whose record has this one. A path to it may not exist. */
     Contact nearest(Contact member);

@@ -60,44 +60,44 @@ final class Confirmations {
     }
 
     /** See {@link Membership#confirm}. */
-    void ask(Advertisement claim, Advertisement known) {
-        if (!claim.hasPlaceholder() && !known.hasPlaceholder()) {
-            Advertisement place = claim.nodeIp().equals(known.nodeIp()) ? known : claim;
+    void ask(Advertisement advert, Advertisement known) {
+        if (!advert.hasPlaceholder() && !known.hasPlaceholder()) {
+            Advertisement place = advert.nodeIp().equals(known.nodeIp()) ? known : advert;
             ask(
-                    claim,
+                    advert,
                     known,
-                    new Contact(place.gossipIp(), claim.gossipPort(), claim.boot()),
+                    new Contact(place.gossipIp(), advert.gossipPort(), advert.boot()),
                     new Contact(known.gossipIp(), known.gossipPort(), known.boot()));
-        } else if (claim.equals(known)) {
+        } else if (advert.equals(known)) {
             // Any member could answer there, so this proves only the mesh key.
-            sources.apply(claim.boot()).ifPresent(source -> ask(claim, known, source, source));
+            sources.apply(advert.boot()).ifPresent(source -> ask(advert, known, source, source));
         }
     }
 
-    private void ask(Advertisement claim, Advertisement known, Contact claimant, Contact owner) {
+    private void ask(Advertisement advert, Advertisement known, Contact claimant, Contact owner) {
         List<Integer> pings = ping(claimant);
         List<Integer> checks = owner.equals(claimant) ? pings : ping(owner);
-        judgeLater(claim, known, pings, checks, WAITS);
+        judgeLater(advert, known, pings, checks, WAITS);
     }
 
     private void judgeLater(
-            Advertisement claim, Advertisement known, List<Integer> pings, List<Integer> checks, int waits) {
+            Advertisement advert, Advertisement known, List<Integer> pings, List<Integer> checks, int waits) {
         var unused = io.schedule(
                 () -> {
                     long agreed = pings.stream()
-                            .filter(ping -> answers(ping).contains(claim))
+                            .filter(ping -> answers(ping).contains(advert))
                             .count();
                     boolean contradicted = checks.stream()
                             .flatMap(ping -> answers(ping).stream())
-                            .anyMatch(answer -> answer.key().equals(known.key()) && !answer.equals(claim));
+                            .anyMatch(answer -> answer.key().equals(known.key()) && !answer.equals(advert));
                     if (agreed < NEEDED && !contradicted && waits > 1) {
-                        judgeLater(claim, known, pings, checks, waits - 1);
+                        judgeLater(advert, known, pings, checks, waits - 1);
                         return;
                     }
                     pings.forEach(open::remove);
                     checks.forEach(open::remove);
                     if (agreed >= NEEDED && !contradicted) {
-                        confirmed.accept(claim);
+                        confirmed.accept(advert);
                     }
                 },
                 WAIT.toNanos());

@@ -103,13 +103,13 @@ this.detours = settings.self().features().contains(Feature.DETOURS)
     }
 
     /** Sends such a message to the signed address. */
-    void tell(Advertisement peer, Message message) {
-        send(signed(peer), message, Attempt.REPLY);
+    void tell(Advertisement advert, Message message) {
+        send(signed(advert), message, Attempt.REPLY);
     }
 
     /** Sends a ping to the signed address, and never through a helper. */
-    void ping(Advertisement peer) {
-        addressing.signed(peer).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
+    void ping(Advertisement advert) {
+        addressing.signed(advert).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
     }
 
     /** See {@code Messenger.send}. */
@@ -118,16 +118,16 @@ this.detours = settings.self().features().contains(Feature.DETOURS)
     }
 
     /** See {@code Messenger.sendDirectly}. */
-    public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
-        io.execute(() -> send(signed(peer), type, payload, Attempt.REPLY));
+    public void sendDirectly(Advertisement advert, FrameType type, byte[] payload) {
+        io.execute(() -> send(signed(advert), type, payload, Attempt.REPLY));
     }
 
     private To recorded(Contact member) {
         return new To(member, addressing.of(member), true);
     }
 
-    private To signed(Advertisement peer) {
-        return new To(new Contact(peer.gossipIp(), peer.gossipPort(), peer.boot()), addressing.signed(peer), false);
+    private To signed(Advertisement advert) {
+        return new To(new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()), addressing.signed(advert), false);
     }
 
     private int send(To to, Message message, Attempt attempt) {
@@ -205,8 +205,8 @@ this.detours = settings.self().features().contains(Feature.DETOURS)
         @Override
         public @Nullable Contact helper(long boot) {
             return runOf(boot)
-                    .filter(run -> run.features().contains(Feature.DETOURS))
-                    .flatMap(run -> addressOf(boot))
+                    .filter(advert -> advert.features().contains(Feature.DETOURS))
+                    .flatMap(advert -> addressOf(boot))
                     .flatMap(addressing::of)
                     .orElse(null);
         }

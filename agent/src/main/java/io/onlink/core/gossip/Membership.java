@@ -70,7 +70,7 @@ public interface Membership extends AutoCloseable {
      *
      * @param known the claim that it would replace, or itself. That run is asked too, and must not answer with another claim
      */
-    default void confirm(Advertisement claim, Advertisement known) {}
+    default void confirm(Advertisement advert, Advertisement known) {}
 
     /** Sends a frame to the address that a member has signed. The frame can be lost. Any thread may call this. */
  default void send(Advertisement to, FrameType type, byte[] payload) {}
@@ -79,10 +79,10 @@ public interface Membership extends AutoCloseable {
  default void introduce(Advertisement member, Advertisement to) {}
 
  /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
-    default void ping(Advertisement peer) {}
+    default void ping(Advertisement advert) {}
 
     /** How often {@link #ping} was called since the last message that came directly from the peer. Any thread. */
-    default int unansweredPings(Advertisement peer) {
+    default int unansweredPings(Advertisement advert) {
         return 0;
     }
 
@@ -111,6 +111,6 @@ public interface Membership extends AutoCloseable {
         default void heard(Ipv4 address, long boot) {}
 
         /** See {@link Membership#confirm}. */
-        default void confirmed(Advertisement claim) {}
+        default void confirmed(Advertisement advert) {}
     }
 }

@@ -43,14 +43,14 @@ final class SnapshotBuilder {
                 }
             }
         }
-        doubtful.removeIf(run -> hasMoved(run, alive));
+        doubtful.removeIf(advert -> hasMoved(advert, alive));
         alive.addAll(doubtful);
         Set<Advertisement> added = Collections.newSetFromMap(new IdentityHashMap<>(alive.size()));
         added.addAll(alive);
         List<Advertisement> sorted = new ArrayList<>(alive.size());
-        for (Advertisement run : before) {
-            if (added.remove(run)) {
-                sorted.add(run);
+        for (Advertisement advert : before) {
+            if (added.remove(advert)) {
+                sorted.add(advert);
             }
         }
         sorted.addAll(added);
@@ -63,11 +63,11 @@ final class SnapshotBuilder {
      * Whether the node of this run claims its subnets at another address now. Agents that restart one after the other pass an
      * ended run on as a suspect, and it must not get the routes back.
      */
-    private static boolean hasMoved(Advertisement run, List<Advertisement> alive) {
+    private static boolean hasMoved(Advertisement advert, List<Advertisement> alive) {
         return alive.stream()
-                .anyMatch(other -> other.name().equals(run.name())
-                        && !other.nodeIp().equals(run.nodeIp())
+                .anyMatch(other -> other.name().equals(advert.name())
+                        && !other.nodeIp().equals(advert.nodeIp())
                         && other.established()
-                        && other.subnets().equals(run.subnets()));
+                        && other.subnets().equals(advert.subnets()));
     }
 }

@@ -75,24 +75,24 @@ public final class SignOfLife implements Suspects {
      *
      * @param result called on the thread of gossip, in place of the one of an earlier call. {@link Reachability#LATE} can precede the result
      */
-    public void ask(Advertisement peer, Consumer<Reachability> result) {
+    public void ask(Advertisement advert, Consumer<Reachability> result) {
         io.execute(() -> {
             tidy();
-            Contact place = place(peer);
+            Contact place = place(advert);
             Question begun = early.remove(place);
             Question open = asked.remove(place);
-            if (open != null && (begun != null || open.outdated || !open.peer.equals(peer))) {
+            if (open != null && (begun != null || open.outdated || !open.advert.equals(advert))) {
                 open.cancel();
                 open = null;
             }
-            Question question = begun != null ? begun : open != null ? open : new Question(peer);
+            Question question = begun != null ? begun : open != null ? open : new Question(advert);
             asked.put(place, question);
             question.await(result);
         });
     }
 
     private final class Question {
-        final Advertisement peer;
+        final Advertisement advert;
         final Contact place;
         private final long began = io.now();
         private final CompletableFuture<GossipIo.Answer> underlay;
@@ -119,11 +119,11 @@ public final class SignOfLife implements Suspects {
         private boolean notSent;
         private boolean late;
 
-        Question(Advertisement peer) {
-            this.peer = peer;
-            this.place = place(peer);
-            this.relayed = throughTunnel.isRelayed(peer) || peer.hasPlaceholder();
-            this.underlay = peer.hasPlaceholder() ? new CompletableFuture<>() : io.connect(place, this::answered);
+        Question(Advertisement advert) {
+            this.advert = advert;
+            this.place = place(advert);
+            this.relayed = throughTunnel.isRelayed(advert) || advert.hasPlaceholder();
+            this.underlay = advert.hasPlaceholder() ? new CompletableFuture<>() : io.connect(place, this::answered);
             this.other = askAnother();
             askTunnel();
             FatalErrors.onResult(underlay, this::underlay);
@@ -140,8 +140,8 @@ public final class SignOfLife implements Suspects {
         }
 
         private void askTunnel() {
-            if (!peer.subnets().isEmpty()) {
-                CompletableFuture<Boolean> answer = askThroughTunnel(peer);
+            if (!advert.subnets().isEmpty()) {
+                CompletableFuture<Boolean> answer = askThroughTunnel(advert);
                 tunnel.add(answer);
                 FatalErrors.onResult(answer, answered -> {
                     if (answered) {
@@ -198,7 +198,7 @@ public final class SignOfLife implements Suspects {
         }
 
         private void judge() {
-            int usual = peer.hasPlaceholder() ? (int) BEHIND_NAT.toMillis() : usualMillis(place);
+            int usual = advert.hasPlaceholder() ? (int) BEHIND_NAT.toMillis() : usualMillis(place);
             if (notSent && waitedMillis >= LATE_MILLIS) {
                 end(failure());
             } else if (waitedMillis >= Math.max(usual, listener == null ? MOST_MILLIS : LEAST_MILLIS)) {
@@ -251,10 +251,10 @@ public final class SignOfLife implements Suspects {
     }
 
     /** A firewall or {@code icmp_ratelimit} can stop the answers to probes, so TCP connection attempts follow them. */
-    private CompletableFuture<Boolean> askThroughTunnel(Advertisement peer) {
-        CompletableFuture<Boolean> answered = throughTunnel.probe(peer);
-        throughTunnel.ends(peer).ifPresent(ends -> {
-            var unused = io.schedule(() -> askByTcp(answered, ends, peer.gossipPort()), BEFORE_TCP_NANOS);
+    private CompletableFuture<Boolean> askThroughTunnel(Advertisement advert) {
+        CompletableFuture<Boolean> answered = throughTunnel.probe(advert);
+        throughTunnel.ends(advert).ifPresent(ends -> {
+            var unused = io.schedule(() -> askByTcp(answered, ends, advert.gossipPort()), BEFORE_TCP_NANOS);
         });
         return answered;
     }
@@ -272,8 +272,8 @@ public final class SignOfLife implements Suspects {
         FatalErrors.onDone(answered, (result, failure) -> attempts.cancel(false));
     }
 
-    private static Contact place(Advertisement peer) {
-        return new Contact(peer.nodeIp(), peer.gossipPort(), 0);
+    private static Contact place(Advertisement advert) {
+        return new Contact(advert.nodeIp(), advert.gossipPort(), 0);
     }
 
     /** How long the host there usually takes at most. That is longer if gossip is slow at present, or if the host was slow in the last minute. */
@@ -286,10 +286,10 @@ public final class SignOfLife implements Suspects {
 
     /** Gossip suspects the peer: asks its host now, unless that was done just before, or this host is cut off. */
     @Override
-    public void suspected(Advertisement peer) {
+    public void suspected(Advertisement advert) {
         tidy();
         if (early.size() < MAX_EARLY && !hearing.hearsNobody()) {
-            early.computeIfAbsent(place(peer), place -> new Question(peer));
+            early.computeIfAbsent(place(advert), place -> new Question(advert));
         }
     }
 

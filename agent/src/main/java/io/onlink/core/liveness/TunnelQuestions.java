@@ -16,17 +16,17 @@ public interface TunnelQuestions {
      * Sends probes, which the host's kernel answers even without an agent. The result completes with true at the first answer, on any thread.
      * It never completes if this host has no route to the peer. Cancelling it ends the probes.
      */
-    default CompletableFuture<Boolean> probe(Advertisement peer) {
+    default CompletableFuture<Boolean> probe(Advertisement advert) {
         return new CompletableFuture<>();
     }
 
     /** Empty if this host has no IPv4 route to the peer. */
-    default Optional<Ends> ends(Advertisement peer) {
+    default Optional<Ends> ends(Advertisement advert) {
         return Optional.empty();
     }
 
     /** Whether the traffic with this peer goes through a relay. */
-    default boolean isRelayed(Advertisement peer) {
+    default boolean isRelayed(Advertisement advert) {
         return false;
     }
 }

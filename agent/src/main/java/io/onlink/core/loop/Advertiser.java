@@ -40,16 +40,16 @@ final class Advertiser {
      * Updates the counters in this host's advertisement that decide which host wins a conflict over a name or subnet.
      * Then tells each new host that is choosing a subnet whether this host agrees or objects to the choice.
      *
-     * @param claims the advertisements of the other hosts
+     * @param adverts the advertisements of the other hosts
      * @param routed the peers that this host routes to
      * @param complete whether gossip has learned all members
      */
-    void answer(List<Advertisement> claims, List<Peer> routed, boolean complete, long now) {
+    void answer(List<Advertisement> adverts, List<Peer> routed, boolean complete, long now) {
         if (now - startedAt > LocalClaim.TRIAL.toNanos()) {
             claim.keepName();
         }
         boolean changed = claim.reconsider(members.peers(), complete);
-        changed |= claim.answer(context.additions().newcomers().answer(members, claim, claims, routed, complete, now));
+        changed |= claim.answer(context.additions().newcomers().answer(members, claim, adverts, routed, complete, now));
 if (changed) {
             context.memory().claimStore().accept(claim.local());
             context.membership().advertise(claim.now());

@@ -85,8 +85,8 @@ public final class Agent {
         this.passes = new Passes(settings, self, context, members, evidence);
         this.schedule = new PassSchedule(settings.resync(), random, now);
         List<Advertisement> cached = context.memory().cachedPeers().stream()
-                .filter(peer ->
-                        !peer.name().equals(self.name()) && isCredible(peer) && !context.memory().exclusions().isRemoved(peer))
+                .filter(advert ->
+                        !advert.name().equals(self.name()) && isCredible(advert) && !context.memory().exclusions().isRemoved(advert))
                 .toList();
         members.restore(cached, settings.cachedPeersMaxAge(), now);
         if (members.cached() > 0) {
@@ -95,9 +95,9 @@ public final class Agent {
         }
     }
 
-    private boolean isCredible(Advertisement peer) {
-        return !peer.nodeIp().equals(settings.links().nodeIp())
-                && settings.rules().refuse(peer).isEmpty();
+    private boolean isCredible(Advertisement advert) {
+        return !advert.nodeIp().equals(settings.links().nodeIp())
+                && settings.rules().refuse(advert).isEmpty();
     }
 
     /** Runs the agent's main event loop until a stop or leave event. Returns true if this host is to leave the mesh. */
@@ -218,8 +218,8 @@ public final class Agent {
         for (EventQueue.Answer answer : batch.answers()) {
             changed |= members.answered(answer.name(), answer.boot(), answer.reachability(), now);
         }
-        for (Advertisement peer : batch.deleted()) {
-            changed |= members.deleted(peer, now);
+        for (Advertisement advert : batch.deleted()) {
+            changed |= members.deleted(advert, now);
         }
         return changed;
     }

@@ -87,13 +87,13 @@ public final class EventQueue {
     }
 
     /** The Kubernetes Node of this silent peer no longer exists. */
-    public void deleted(Advertisement peer) {
-        add(() -> deleted.add(peer));
+    public void deleted(Advertisement advert) {
+        add(() -> deleted.add(advert));
     }
 
     /** The agent at the claim's address has confirmed it. */
-    public void confirmed(Advertisement claim) {
-        add(() -> confirmed.add(claim));
+    public void confirmed(Advertisement advert) {
+        add(() -> confirmed.add(advert));
     }
 
     /** Links, addresses, routes or the packet guard changed. */

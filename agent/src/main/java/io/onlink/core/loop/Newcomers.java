@@ -13,10 +13,10 @@ public interface Newcomers extends MemberTable.Observer {
     /**
      * Sends this host's answers, and returns the subnets that its advertisement must show as taken.
      *
-     * @param claims the advertisements of all other hosts
+     * @param adverts the advertisements of all other hosts
      * @param routed the peers that this host routes to
      * @param complete whether gossip has learned all members
      * @param now the time in nanoseconds of a monotonic clock
      */
-    List<Held> answer(MemberTable members, LocalClaim own, List<Advertisement> claims, List<Peer> routed, boolean complete, long now);
+    List<Held> answer(MemberTable members, LocalClaim own, List<Advertisement> adverts, List<Peer> routed, boolean complete, long now);
 }

@@ -80,10 +80,10 @@ final class Passes {
         boolean adoptionEnds = adoption.endIfDue(
                 context.memory().keyProofs().isPending(), hosts -> admission.isComplete() || members.expelsUnknown(hosts), start);
         members.due(start).forEach(context.askHost());
-        List<Advertisement> claims = members.claims(start);
-        schedule.wants(claims);
-        advertiser.answer(claims, view().peers(), admission.isComplete(), start);
-        Outcome outcome = reconcile(trigger, claims, adoptionEnds, start);
+        List<Advertisement> adverts = members.claims(start);
+        schedule.wants(adverts);
+        advertiser.answer(adverts, view().peers(), admission.isComplete(), start);
+        Outcome outcome = reconcile(trigger, adverts, adoptionEnds, start);
         context.memory().register().storeChanges();
 
         MembershipSnapshot gossip = admission.authentic();
@@ -130,11 +130,11 @@ final class Passes {
         return departures;
     }
 
-    private Outcome reconcile(Trigger trigger, List<Advertisement> claims, boolean adoptionEnds, long now) {
+    private Outcome reconcile(Trigger trigger, List<Advertisement> adverts, boolean adoptionEnds, long now) {
         ReconcileResult result;
         try {
             result = context.reconciler().reconcile(
-                    dump -> select(dump, claims), selection::mayDelete, context.additions().paths().get(), OptionalLong.of(now));
+                    dump -> select(dump, adverts), selection::mayDelete, context.additions().paths().get(), OptionalLong.of(now));
         } catch (KernelException e) {
             status = statusAfterFailure(e.text());
             return new Outcome(null, List.of(), Optional.empty(), List.of());
@@ -153,9 +153,9 @@ final class Passes {
         return new Outcome(result, repairs, newMtu, rejections);
     }
 
-    private PeerView select(Dump dump, List<Advertisement> claims) {
+    private PeerView select(Dump dump, List<Advertisement> adverts) {
         advertiser.follow(dump);
-        return selection.select(dump, advertiser.claim.local(), claims, view());
+        return selection.select(dump, advertiser.claim.local(), adverts, view());
     }
 
     private void remember(ReconcileResult result) {
@@ -196,7 +196,7 @@ final class Passes {
         Advertisement self = advertiser.claim.now();
         PeerView view = result.view();
         Map<NodeName, Silence> silent = members.silent();
-        Collection<Advertisement> claims = settings.site().network().isEmpty() ? List.of() : members.peers();
+        Collection<Advertisement> adverts = settings.site().network().isEmpty() ? List.of() : members.peers();
         return new Status(
                 result.tunnelUp(),
                 admission.isComplete(),
@@ -204,7 +204,7 @@ final class Passes {
                 result.installed(),
                 members.isolated(),
                 view,
-                () -> ViewHash.of(self, view, silent.keySet(), claims),
+                () -> ViewHash.of(self, view, silent.keySet(), adverts),
                 problems.after(result, "", members, advertiser.claim),
                 members.cached(),
                 true,

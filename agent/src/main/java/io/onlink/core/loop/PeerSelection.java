@@ -29,7 +29,7 @@ final class PeerSelection {
      * This record caches which peers this host routes to ({@code view}). The other components are the inputs from which
      * {@code view} was computed; most reconciliations have the same inputs as the one before.
      */
-    private record Decided(LocalConstraints here, List<Advertisement> claims, Set<NodeName> yielding, PeerView view) {}
+    private record Decided(LocalConstraints here, List<Advertisement> adverts, Set<NodeName> yielding, PeerView view) {}
 
     PeerSelection(
             NodeSettings settings, AgentContext context, MemberTable members, Admission admission, Adoption adoption) {
@@ -42,13 +42,13 @@ final class PeerSelection {
     }
 
     /**
-     * Returns the peers to route to, and a reason for each refused advertisement. {@code claims} has the advertisements
+     * Returns the peers to route to, and a reason for each refused advertisement. {@code adverts} has the advertisements
      * of the other hosts, and {@code before} is the result of the previous reconciliation.
      */
-    PeerView select(Dump dump, Advertisement self, List<Advertisement> claims, PeerView before) {
+    PeerView select(Dump dump, Advertisement self, List<Advertisement> adverts, PeerView before) {
         LocalConstraints here = constraints(dump, self);
-        if (decided == null || !decided.here.equals(here) || !hasDecided(claims)) {
-            decided = new Decided(here, claims, members.yielding(), PeerView.of(here, claims, members::advertised));
+        if (decided == null || !decided.here.equals(here) || !hasDecided(adverts)) {
+            decided = new Decided(here, adverts, members.yielding(), PeerView.of(here, adverts, members::advertised));
         }
         PeerView admitted = admission.isComplete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
         List<Rejection> rejections = new ArrayList<>();
@@ -61,11 +61,11 @@ final class PeerSelection {
     }
 
     /**
-     * Returns whether the cached choice of the peers to route to is based on the advertisements {@code claims}, and on
+     * Returns whether the cached choice of the peers to route to is based on the advertisements {@code adverts}, and on
      * the current set of peers that forward to a LAN but no longer answer.
      */
-    boolean hasDecided(List<Advertisement> claims) {
-        return decided != null && decided.yielding.equals(members.yielding()) && decided.claims.equals(claims);
+    boolean hasDecided(List<Advertisement> adverts) {
+        return decided != null && decided.yielding.equals(members.yielding()) && decided.adverts.equals(adverts);
     }
 
     private LocalConstraints constraints(Dump dump, Advertisement self) {

@@ -40,11 +40,11 @@ public record MembershipSnapshot(
     }
 
     /**
-     * Returns whether the sender of the advertisement {@code claim} has announced that it leaves the mesh. A sender
+     * Returns whether the sender of the advertisement {@code advert} has announced that it leaves the mesh. A sender
      * with its own key pair (node key) must also have proven that the announcement is authentic.
      */
-    public boolean provesLeave(Advertisement claim) {
-        return provesLeave(claim.boot(), claim.key());
+    public boolean provesLeave(Advertisement advert) {
+        return provesLeave(advert.boot(), advert.key());
     }
 
     /**

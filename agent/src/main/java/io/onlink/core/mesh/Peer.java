@@ -46,9 +46,9 @@ public record Peer(
         lanRoutes = List.copyOf(lanRoutes);
     }
 
-    /** Returns the peer that has sent {@code claim} and owns {@code subnets}, as the host {@code self} sees it. */
- public static Peer of(Advertisement claim, List<Prefix> subnets, Advertisement self) {
-   return new Peer(claim.name(), claim.nodeIp(), subnets, 0, claim.features(), claim.attachment().mtu(), List.of(), SharedNat.between(self, claim));
+    /** Returns the peer that has sent {@code advert} and owns {@code subnets}, as the host {@code self} sees it. */
+ public static Peer of(Advertisement advert, List<Prefix> subnets, Advertisement self) {
+   return new Peer(advert.name(), advert.nodeIp(), subnets, 0, advert.features(), advert.attachment().mtu(), List.of(), SharedNat.between(self, advert));
  }
 
  /** A neighbour counts as not behind NAT, because this host reaches it at its private address. */

@@ -23,19 +23,19 @@ public record SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, 
     }
 
     /** The peer's claim must be {@link Site#localize localized}. */
-    public static SharedNat between(Advertisement self, Advertisement peer) {
+    public static SharedNat between(Advertisement self, Advertisement advert) {
         boolean here = self.isBehindSharedNat()
-                && !self.attachment().site().isNear(peer.attachment().site());
-        boolean there = peer.hasPlaceholder();
+                && !self.attachment().site().isNear(advert.attachment().site());
+        boolean there = advert.hasPlaceholder();
         if (!here && !there) {
-            return self.isBehindSharedNat() || peer.isBehindSharedNat() ? BESIDE : NONE;
+            return self.isBehindSharedNat() || advert.isBehindSharedNat() ? BESIDE : NONE;
         }
-        boolean needsRelay = here && (there || !peer.features().contains(Feature.KNOWS_SHARED_NAT));
+        boolean needsRelay = here && (there || !advert.features().contains(Feature.KNOWS_SHARED_NAT));
         return new SharedNat(
                 here,
-                there ? Optional.of(peer.privateIp()) : Optional.empty(),
+                there ? Optional.of(advert.privateIp()) : Optional.empty(),
                 needsRelay,
-                needsRelay || (here ? peer : self).publicIp().isPrivate());
+                needsRelay || (here ? advert : self).publicIp().isPrivate());
     }
 
     /** Whether there is any. Only WireGuard passes it. */

@@ -31,13 +31,13 @@ public record Site(String network, Optional<Nat> nat) {
     /**
      * Another node's claim as a node at this site uses it: its node IP is the address at which this one reaches it.
      */
-    public Advertisement localize(Advertisement claim) {
-        Site other = claim.attachment().site();
+    public Advertisement localize(Advertisement advert) {
+        Site other = advert.attachment().site();
         if (other.nat.isEmpty()) {
-            return claim;
+            return advert;
         }
         Nat addresses = other.nat.get();
-        return claim.at(isNear(other) ? addresses.privateIp : addresses.publicIp);
+        return advert.at(isNear(other) ? addresses.privateIp : addresses.publicIp);
     }
 
     /** Whether the other site is in the same private network, or is that of this host. */

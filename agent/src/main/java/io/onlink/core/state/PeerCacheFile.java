@@ -67,7 +67,7 @@ public final class PeerCacheFile {
     private byte[] encodeAgain(List<Advertisement> peers) {
         IdentityHashMap<Advertisement, byte[]> before = written;
         written = new IdentityHashMap<>(peers.size());
-        peers.forEach(peer -> written.put(peer, before.computeIfAbsent(peer, AdvertisementCodec::encode)));
+        peers.forEach(advert -> written.put(advert, before.computeIfAbsent(advert, AdvertisementCodec::encode)));
         return encode(peers, written::get);
     }
 

@@ -112,34 +112,34 @@ public final class Authority implements ClaimPolicy.Approver {
     }
 
     @Override
-    public Optional<Rejection> refuse(Advertisement claim) {
-        if (claim.grant().isNone()) {
-            return ClaimPolicy.refused(claim, Reason.GRANT_MISSING, "node IP " + claim.address() + " has no grant");
+    public Optional<Rejection> refuse(Advertisement advert) {
+        if (advert.grant().isNone()) {
+            return ClaimPolicy.refused(advert, Reason.GRANT_MISSING, "node IP " + advert.address() + " has no grant");
         }
-        Verdict verdict = verify(claim.grant());
+        Verdict verdict = verify(advert.grant());
         Grant grant = verdict.grant();
         if (grant == null) {
-            return ClaimPolicy.refused(claim, Reason.GRANT_BAD, verdict.problem());
+            return ClaimPolicy.refused(advert, Reason.GRANT_BAD, verdict.problem());
         }
-        if (claim.isBehindSharedNat()
-                && grant.node().equals(claim.name().text())
-                && !grant.nodeIps().contains(claim.publicIp())) {
-            return ClaimPolicy.refused(claim, Reason.GRANT_EXCEEDED, "the grant lacks the placeholder of " + claim.address());
+        if (advert.isBehindSharedNat()
+                && grant.node().equals(advert.name().text())
+                && !grant.nodeIps().contains(advert.publicIp())) {
+            return ClaimPolicy.refused(advert, Reason.GRANT_EXCEEDED, "the grant lacks the placeholder of " + advert.address());
         }
-        String excess = grant.excess(claim.name().text(), claim.nodeIp(), claim.subnets(), claim.key());
-        excess = excess.isEmpty() ? grant.excess(claim.name().text(), claim.publicIp(), List.of()) : excess;
-        return excess.isEmpty() ? Optional.empty() : ClaimPolicy.refused(claim, Reason.GRANT_EXCEEDED, excess);
+        String excess = grant.excess(advert.name().text(), advert.nodeIp(), advert.subnets(), advert.key());
+        excess = excess.isEmpty() ? grant.excess(advert.name().text(), advert.publicIp(), List.of()) : excess;
+        return excess.isEmpty() ? Optional.empty() : ClaimPolicy.refused(advert, Reason.GRANT_EXCEEDED, excess);
     }
 
  @Override
- public boolean allows(Advertisement claim, Prefix prefix) {
-   Grant grant = verify(claim.grant()).grant();
+ public boolean allows(Advertisement advert, Prefix prefix) {
+   Grant grant = verify(advert.grant()).grant();
    return grant != null && grant.subnets().stream().anyMatch(granted -> granted.contains(prefix));
  }
 
  @Override
- public boolean namesKey(Advertisement claim) {
-   Grant grant = verify(claim.grant()).grant();
+ public boolean namesKey(Advertisement advert) {
+   Grant grant = verify(advert.grant()).grant();
    return grant != null && grant.nodeKey().isPresent();
  }
 

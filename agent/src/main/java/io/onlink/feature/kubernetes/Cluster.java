@@ -252,10 +252,10 @@ public final class Cluster implements Subsystem {
                         ? List.<Advertisement>of()
                         : report.news().known())
                 .stream()
-                        .filter(peer -> silent.get(peer.name()) == Silence.REACHABLE
-                                || silent.get(peer.name()) == Silence.UNDERLAY);
+                        .filter(advert -> silent.get(advert.name()) == Silence.REACHABLE
+                                || silent.get(advert.name()) == Silence.UNDERLAY);
         return Stream.concat(answering, report.news().absent().stream())
-                .filter(peer -> peer.attachment().cluster() == id)
+                .filter(advert -> advert.attachment().cluster() == id)
                 .toList();
     }
 

@@ -47,26 +47,26 @@ final class DeletedNodes {
      */
     List<Advertisement> step(List<Advertisement> silent, long spread, long now) throws ApiException {
         dueAt.keySet().retainAll(silent.stream().map(Advertisement::boot).collect(Collectors.toSet()));
-        silent.forEach(peer -> dueAt.putIfAbsent(peer.boot(), now + PAUSE + random.nextLong(spread)));
+        silent.forEach(advert -> dueAt.putIfAbsent(advert.boot(), now + PAUSE + random.nextLong(spread)));
         List<Advertisement> due = silent.stream()
-                .filter(peer -> overdue(peer, now) >= 0 && now - notBefore >= 0)
-                .sorted(Comparator.comparingLong(peer -> -overdue(peer, now)))
+                .filter(advert -> overdue(advert, now) >= 0 && now - notBefore >= 0)
+                .sorted(Comparator.comparingLong(advert -> -overdue(advert, now)))
                 .limit(MAX_PER_STEP)
                 .toList();
         List<Advertisement> deleted = new ArrayList<>();
-        for (Advertisement peer : due) {
-            dueAt.put(peer.boot(), now + PAUSE + random.nextLong(spread));
-            if (!nodes.isDeleted(peer.name().text())) {
+        for (Advertisement advert : due) {
+            dueAt.put(advert.boot(), now + PAUSE + random.nextLong(spread));
+            if (!nodes.isDeleted(advert.name().text())) {
                 notBefore = now + spread;
                 break;
             }
-            deleted.add(peer);
+            deleted.add(advert);
         }
         // An API server that has lost its data does not know this Node either.
         return deleted.isEmpty() || nodes.isDeleted(self) ? List.of() : deleted;
     }
 
-    private long overdue(Advertisement peer, long now) {
-        return now - dueAt.getOrDefault(peer.boot(), now);
+    private long overdue(Advertisement advert, long now) {
+        return now - dueAt.getOrDefault(advert.boot(), now);
     }
 }

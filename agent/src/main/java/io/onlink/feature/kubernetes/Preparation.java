@@ -256,7 +256,7 @@ public final class Preparation {
             checkInside(own, network);
             checkInside(
                     PeerCacheFile.read(config.stateDir()).stream()
-                            .flatMap(peer -> peer.subnets().stream())
+                            .flatMap(advert -> advert.subnets().stream())
                             .toList(),
                     network);
         }

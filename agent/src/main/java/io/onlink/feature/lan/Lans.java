@@ -42,16 +42,16 @@ public final class Lans {
 
  private record Rule(List<Prefix> accepted) implements ClaimPolicy.Networks {
    @Override
-   public PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
-     return Lans.add(view, here, claims, advertised);
+   public PeerView add(PeerView view, LocalConstraints here, List<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
+     return Lans.add(view, here, adverts, advertised);
    }
  }
 
  /** A silent gateway keeps its rank, because it forwards without its agent, and a change would end connections. */
- private static PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
-        List<Advertisement> offering = claims.stream()
-                .filter(claim -> !claim.attachment().lans().isEmpty()
-                        && here.rules().refuse(claim).isEmpty())
+ private static PeerView add(PeerView view, LocalConstraints here, List<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
+        List<Advertisement> offering = adverts.stream()
+                .filter(advert -> !advert.attachment().lans().isEmpty()
+                        && here.rules().refuse(advert).isEmpty())
                 .sorted(Comparator.comparing(advertised, Ownership.BY_SENIORITY))
                 .toList();
         if (offering.isEmpty()) {
@@ -59,36 +59,36 @@ public final class Lans {
         }
         Lans all = new Lans(here);
         offering.stream()
-                .filter(claim -> claim.equals(here.self()) || isPeer(claim, view))
+                .filter(advert -> advert.equals(here.self()) || isPeer(advert, view))
                 .forEach(all::offer);
         NavigableSet<Ip> underlay = new TreeSet<>(here.reserved());
-        claims.stream()
-                .filter(claim -> here.rules().refuse(claim).isEmpty())
-                .forEach(claim -> underlay.add(claim.nodeIp()));
+        adverts.stream()
+                .filter(advert -> here.rules().refuse(advert).isEmpty())
+                .forEach(advert -> underlay.add(advert.nodeIp()));
         return all.route(view, underlay);
     }
 
-    private static boolean isPeer(Advertisement claim, PeerView view) {
+    private static boolean isPeer(Advertisement advert, PeerView view) {
         return view.peers().stream()
                 .anyMatch(peer ->
-                        peer.name().equals(claim.name()) && peer.nodeIp().equals(claim.nodeIp()));
+                        peer.name().equals(advert.name()) && peer.nodeIp().equals(advert.nodeIp()));
     }
 
-    private void offer(Advertisement claim) {
-        for (Prefix lan : claim.attachment().lans()) {
-            if (mayOffer(here.rules(), claim, lan)
+    private void offer(Advertisement advert) {
+        for (Prefix lan : advert.attachment().lans()) {
+            if (mayOffer(here.rules(), advert, lan)
                     && (offers.containsKey(lan) || offers.keySet().stream().noneMatch(lan::overlaps))) {
-                offers.computeIfAbsent(lan, any -> new ArrayList<>()).add(claim.name());
+                offers.computeIfAbsent(lan, any -> new ArrayList<>()).add(advert.name());
             } else {
-                lans.add(new Lan(lan, List.of(claim.name()), Lan.Use.INVALID));
+                lans.add(new Lan(lan, List.of(advert.name()), Lan.Use.INVALID));
             }
         }
     }
 
     /** A host may offer a LAN that is no part of the overlay, and that its grant covers. */
- static boolean mayOffer(ClaimPolicy rules, Advertisement claim, Prefix lan) {
+ static boolean mayOffer(ClaimPolicy rules, Advertisement advert, Prefix lan) {
    return lan.base().isUnicast() && lan.last().isUnicast() && rules.overlay().stream().noneMatch(lan::overlaps)
-     && (rules.approver().isEmpty() || rules.approver().get().allows(claim, lan));
+     && (rules.approver().isEmpty() || rules.approver().get().allows(advert, lan));
  }
 
  private PeerView route(PeerView view, NavigableSet<Ip> underlay) {

@@ -97,17 +97,17 @@ this.runs = runs;
  public boolean needsAdvertisement(Contact member) { return self.isBehindSharedNat() || Placeholder.RANGE.contains(member.ip()); }
 
  @Override
- public Advertisement learn(Advertisement claim) {
+ public Advertisement learn(Advertisement advert) {
         // Version 0.3.0 stores its peers without the feature.
-        if (claim.isBehindSharedNat()
-                || (Placeholder.RANGE.contains(claim.publicIp())
-                        && !claim.privateIp().equals(claim.publicIp())
-                        && claim.key().map(Placeholder::of).equals(Optional.of(claim.publicIp())))) {
-            placeholders.add(claim.publicIp());
+        if (advert.isBehindSharedNat()
+                || (Placeholder.RANGE.contains(advert.publicIp())
+                        && !advert.privateIp().equals(advert.publicIp())
+                        && advert.key().map(Placeholder::of).equals(Optional.of(advert.publicIp())))) {
+            placeholders.add(advert.publicIp());
         } else {
-            placeholders.remove(claim.publicIp());
+            placeholders.remove(advert.publicIp());
         }
-        return near.learn(claim);
+        return near.learn(advert);
     }
 
     @Override
@@ -143,26 +143,26 @@ this.runs = runs;
  if (member.boot() == 0 || !needsAdvertisement(member)) {
             return Optional.of(near.of(member)).filter(place -> !isPlaceholder(place));
         }
-        Advertisement run = runs.apply(member.boot()).orElse(null);
-        if (run == null) {
+        Advertisement advert = runs.apply(member.boot()).orElse(null);
+        if (advert == null) {
             // Without an advertisement, any address in the range may be a placeholder.
             return inRange ? throughNat(member) : Optional.of(near.of(member));
         }
-        return of(run, near.of(member));
+        return of(advert, near.of(member));
     }
 
     /** The same for the address that a member has signed. No other member can change it, unless it is a placeholder. */
 @Override
  public
-    Optional<Contact> signed(Advertisement run) {
-        return of(run, new Contact(run.gossipIp(), run.gossipPort(), run.boot()));
+    Optional<Contact> signed(Advertisement advert) {
+        return of(advert, new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()));
     }
 
-    private Optional<Contact> of(Advertisement run, Contact usual) {
-        if (run.hasPlaceholder()) {
+    private Optional<Contact> of(Advertisement advert, Contact usual) {
+        if (advert.hasPlaceholder()) {
             return throughNat(usual);
         }
-        return SharedNat.between(self, run).needsRelay() ? Optional.empty() : Optional.of(usual);
+        return SharedNat.between(self, advert).needsRelay() ? Optional.empty() : Optional.of(usual);
     }
 
     private Optional<Contact> throughNat(Contact advertised) {
@@ -184,25 +184,25 @@ this.runs = runs;
             return List.of();
         }
         List<Advertisement> outside = alive.stream()
-                .filter(run -> !run.isBehindSharedNat() && !run.subnets().isEmpty())
+                .filter(advert -> !advert.isBehindSharedNat() && !advert.subnets().isEmpty())
                 .toList();
-        boolean anyPublic = outside.stream().anyMatch(run -> run.publicIp().isPublic());
+        boolean anyPublic = outside.stream().anyMatch(advert -> advert.publicIp().isPublic());
         Set<Long> before = kept.stream().map(Advertisement::boot).collect(Collectors.toSet());
         kept = outside.stream()
-                .filter(run -> !anyPublic || run.publicIp().isPublic())
-                .sorted(Comparator.comparing((Advertisement run) -> !canHelp(run))
+                .filter(advert -> !anyPublic || advert.publicIp().isPublic())
+                .sorted(Comparator.comparing((Advertisement advert) -> !canHelp(advert))
                         .thenComparing(Advertisement::name))
                 .limit(MAX_KEPT)
                 .toList();
         return kept.stream()
-                .filter(run -> self.isBehindSharedNat() && !before.contains(run.boot()))
+                .filter(advert -> self.isBehindSharedNat() && !before.contains(advert.boot()))
                 .limit(PER_ROUND)
                 .toList();
     }
 
-    private static boolean canHelp(Advertisement run) {
-        return run.features().contains(Feature.KNOWS_SHARED_NAT)
-                && run.features().contains(Feature.DETOURS);
+    private static boolean canHelp(Advertisement advert) {
+        return advert.features().contains(Feature.KNOWS_SHARED_NAT)
+                && advert.features().contains(Feature.DETOURS);
     }
 
     /** In nanoseconds. An overloaded agent waits longer, unless its mappings would expire. */

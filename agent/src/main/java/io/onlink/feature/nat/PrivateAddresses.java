@@ -21,8 +21,8 @@ public final class PrivateAddresses {
     }
 
     /** Returns {@link Site#localize}. */
-    Advertisement learn(Advertisement claim) {
-        Advertisement local = own.localize(claim);
+    Advertisement learn(Advertisement advert) {
+        Advertisement local = own.localize(advert);
         Contact run = new Contact(local.publicIp(), local.gossipPort(), local.boot());
         for (Contact contact : List.of(run, run.anyBoot())) {
             byPublic.remove(contact);

@@ -18,7 +18,7 @@ public interface PathIo extends Fallbacks.Sender {
     Membership gossip();
 
     /** Sends {@link FrameType#HEARD} or {@link FrameType#UNANSWERED} to a peer, by gossip. */
-    void tell(Advertisement peer, FrameType news);
+    void tell(Advertisement advert, FrameType news);
 
     /** A probe from this node IP had a valid MAC, so its sender has a mesh key. */
     void authenticated(Ipv4 nodeIp);

@@ -48,7 +48,7 @@ final class PathProblems {
                 .filter(PathProblems::isUnexplained)
                 .map(PathStatus::peer)
                 .collect(Collectors.toSet());
-        pinged.forEach(peer -> unanswered.put(peer.name(), gossip.unansweredPings(peer)));
+        pinged.forEach(advert -> unanswered.put(advert.name(), gossip.unansweredPings(advert)));
         unanswered.keySet().retainAll(names);
         List<Advertisement> peers = names.stream()
                 .sorted()

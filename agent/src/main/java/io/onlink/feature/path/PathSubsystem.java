@@ -185,18 +185,18 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
     }
 
     @Override
-    public CompletableFuture<Boolean> probe(Advertisement peer) {
-        return thread.askHost(peer);
+    public CompletableFuture<Boolean> probe(Advertisement advert) {
+        return thread.askHost(advert);
     }
 
     @Override
-    public Optional<Ends> ends(Advertisement peer) {
-        return thread.read(paths -> paths.ends(peer));
+    public Optional<Ends> ends(Advertisement advert) {
+        return thread.read(paths -> paths.ends(advert));
     }
 
     @Override
-    public boolean isRelayed(Advertisement peer) {
-        return peers.isRelayed(peer.name());
+    public boolean isRelayed(Advertisement advert) {
+        return peers.isRelayed(advert.name());
     }
 
     @Override
@@ -307,8 +307,8 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
         }
 
         @Override
-        public void tell(Advertisement peer, FrameType news) {
-            started().messenger.sendDirectly(peer, news, new byte[0]);
+        public void tell(Advertisement advert, FrameType news) {
+            started().messenger.sendDirectly(advert, news, new byte[0]);
         }
 
         @Override

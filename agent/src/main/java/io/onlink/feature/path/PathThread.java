@@ -60,9 +60,9 @@ final class PathThread implements ProbeIo, AutoCloseable {
         return question.apply(paths);
     }
 
-    synchronized CompletableFuture<Boolean> askHost(Advertisement peer) {
+    synchronized CompletableFuture<Boolean> askHost(Advertisement advert) {
         poll.wake();
-        return paths.askHost(peer, System.nanoTime());
+        return paths.askHost(advert, System.nanoTime());
     }
 
     synchronized CompletableFuture<Pings.Result> ping(NodeName peer, Family family) {

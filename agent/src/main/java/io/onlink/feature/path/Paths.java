@@ -215,26 +215,26 @@ public final class Paths implements ProbeResults {
     }
 
     /** Asks a host for an answer with the first family that both have; see {@link TunnelQuestions#probe}. */
-    public CompletableFuture<Boolean> askHost(Advertisement peer, long now) {
-        List<Prefix> ofAbsent = addressesIfAbsent(peer);
+    public CompletableFuture<Boolean> askHost(Advertisement advert, long now) {
+        List<Prefix> ofAbsent = addressesIfAbsent(advert);
         return all().stream()
-                .flatMap(probes -> probes.ask(peer, ofAbsent, now).stream())
+                .flatMap(probes -> probes.ask(advert, ofAbsent, now).stream())
                 .findFirst()
                 .orElseGet(CompletableFuture::new);
     }
 
-    private List<Prefix> addressesIfAbsent(Advertisement peer) {
+    private List<Prefix> addressesIfAbsent(Advertisement advert) {
         return absent.stream()
-                .filter(host -> host.name().equals(peer.name()) && host.nodeIp().equals(peer.nodeIp()))
+                .filter(host -> host.name().equals(advert.name()) && host.nodeIp().equals(advert.nodeIp()))
                 .flatMap(host -> host.subnets().stream())
                 .toList();
     }
 
     /** See {@link TunnelQuestions#ends}. */
-    Optional<TunnelQuestions.Ends> ends(Advertisement peer) {
+    Optional<TunnelQuestions.Ends> ends(Advertisement advert) {
         return Optional.ofNullable(families.get(Family.IPV4))
                 .flatMap(ipv4 ->
-                        ipv4.addresses(peer, addressesIfAbsent(peer)).stream().findFirst())
+                        ipv4.addresses(advert, addressesIfAbsent(advert)).stream().findFirst())
                 .map(there -> new TunnelQuestions.Ends(settings.self().address().orElseThrow(), there.v4()));
     }
 
@@ -270,13 +270,13 @@ public final class Paths implements ProbeResults {
         }
         news.missingReplies()
                 .forEach(name ->
-                        peers.named(name).flatMap(PeerEntry::agent).ifPresent(run -> io.tell(run, FrameType.HEARD)));
+                        peers.named(name).flatMap(PeerEntry::agent).ifPresent(advert -> io.tell(advert, FrameType.HEARD)));
         for (NodeName name : news.failed()) {
             offerSoon(now);
             peers.named(name)
                     .flatMap(PeerEntry::agent)
-                    .filter(run -> run.features().contains(Feature.CHECKS_BACK))
-                    .ifPresent(run -> io.tell(run, FrameType.UNANSWERED));
+                    .filter(advert -> advert.features().contains(Feature.CHECKS_BACK))
+                    .ifPresent(advert -> io.tell(advert, FrameType.UNANSWERED));
         }
         if (news.needsPass()) {
             io.passSoon();

@@ -75,7 +75,7 @@ public final class Relaying implements Subsystem {
 
         config.privateNetwork()
                 .ifPresent(network -> neighbours = report.news().known().stream()
-                        .filter(peer -> peer.attachment().site().network().equals(network))
+                        .filter(advert -> advert.attachment().site().network().equals(network))
                         .map(Advertisement::name)
                         .collect(Collectors.toSet()));
         warn(result.hops());

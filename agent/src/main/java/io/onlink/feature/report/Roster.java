@@ -42,7 +42,7 @@ public final class Roster implements Subsystem {
     /** The metrics name at most this many missing hosts of each kind, because every agent exports them. */
     private static final int MAX_SERIES = 64;
 
-    private final Advertisement claim;
+    private final Advertisement advert;
     private final MemberStatus self;
     private final HostRegister register;
     private final boolean hasAuthority;
@@ -72,7 +72,7 @@ public final class Roster implements Subsystem {
             BooleanSupplier signsHere,
             boolean namesGone) {
         this.self = MemberStatus.of(self, MemberStatus.Kind.SELF);
-        this.claim = self;
+        this.advert = self;
         this.register = register;
         this.hasAuthority = hasAuthority;
         this.signsHere = signsHere;
@@ -130,7 +130,7 @@ public final class Roster implements Subsystem {
         // public key.
         BiConsumer<Advertisement, MemberStatus.Kind> add =
                 (node, kind) -> hosts.putIfAbsent(List.of(node.name(), node.nodeIp()), MemberStatus.of(node, kind));
-        hosts.put(List.of(self.name(), claim.nodeIp()), self);
+        hosts.put(List.of(self.name(), advert.nodeIp()), self);
         for (Advertisement node : now.news.known()) {
             if (!now.status.silent().containsKey(node.name())) {
                 add.accept(node, node.subnets().isEmpty() ? MemberStatus.Kind.CHOOSING : MemberStatus.Kind.ALIVE);
@@ -160,7 +160,7 @@ public final class Roster implements Subsystem {
      */
     public List<String> witnesses() {
         Known now = known;
-        List<Advertisement> all = Stream.concat(Stream.of(claim), now.news.known().stream())
+        List<Advertisement> all = Stream.concat(Stream.of(advert), now.news.known().stream())
                 .filter(node -> node.key().isPresent()
                         && !node.isBehindSharedNat()
                         && !now.status.silent().containsKey(node.name()))
@@ -192,7 +192,7 @@ public final class Roster implements Subsystem {
      * {@code bind} makes the two differ.
      */
     public Map<Ipv4, Ipv4> publicIps() {
-        return Stream.concat(Stream.of(claim), known.news.known().stream())
+        return Stream.concat(Stream.of(advert), known.news.known().stream())
                 .filter(node -> !node.publicGossipIp().equals(node.nodeIp()))
                 .collect(Collectors.toMap(
                         Advertisement::nodeIp, Advertisement::publicGossipIp, (first, second) -> first));

@@ -62,10 +62,10 @@ public final class SilentMembers {
         }
         askAt = now + PAUSE.toNanos();
         return known.stream()
-                .filter(peer -> peer.features().contains(Feature.REPORTS)
-                        && !peer.subnets().isEmpty()
-                        && !silent.containsKey(peer.name()))
-                .sorted(Comparator.comparing((Advertisement peer) -> peer.seniority() == 0)
+                .filter(advert -> advert.features().contains(Feature.REPORTS)
+                        && !advert.subnets().isEmpty()
+                        && !silent.containsKey(advert.name()))
+                .sorted(Comparator.comparing((Advertisement advert) -> advert.seniority() == 0)
                         .thenComparingLong(Advertisement::seniority))
                 .limit(WITNESSES)
                 .map(Advertisement::boot)
@@ -106,7 +106,7 @@ public final class SilentMembers {
         }
         Map<NodeName, Boolean> left = new TreeMap<>(named);
         left.remove(self);
-        known.forEach(peer -> left.remove(peer.name()));
+        known.forEach(advert -> left.remove(advert.name()));
         return left;
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * Decides which instances in the mesh count. docs/internals/names.md gives the reasons.
  *
- * @param claims of the members
+ * @param adverts of the members
  * @param absent the hosts that have lost their routes. They keep their names
  * @param silent the peers whose agents are not heard
  * @param complete whether gossip has learned all members
@@ -31,21 +31,21 @@ import java.util.stream.Stream;
 record ServiceDirectory(
         Config config,
         PeerView view,
-        Collection<Advertisement> claims,
+        Collection<Advertisement> adverts,
         List<Advertisement> absent,
         Map<NodeName, Silence> silent,
         boolean complete) {
     /** Returns whether gossip hears the agent of any peer. */
     boolean hearsPeer() {
-        return claims.size() > silent.size();
+        return adverts.size() > silent.size();
     }
 
     /** All instances, ordered by service. Those of this host come first, and the others are ordered by host. */
     List<Listing> with(List<Listing> own) {
         List<Listing> all = Stream.concat(
                         own.stream(),
-                        claims.stream()
-                                .filter(claim -> !claim.attachment().instances().isEmpty())
+                        adverts.stream()
+                                .filter(advert -> !advert.attachment().instances().isEmpty())
                                 .sorted(Comparator.comparing(Advertisement::name))
                                 .flatMap(this::offers))
                 .toList();
@@ -55,8 +55,8 @@ record ServiceDirectory(
         Set<String> free = all.stream().map(Listing::service).collect(Collectors.toCollection(HashSet::new));
         Stream.concat(
                         Stream.of(config.nodeName()),
-                        Stream.concat(claims.stream(), absent.stream())
-                                .map(claim -> claim.name().text()))
+                        Stream.concat(adverts.stream(), absent.stream())
+                                .map(advert -> advert.name().text()))
                 .forEach(host -> free.remove(host.toLowerCase(Locale.ROOT)));
         BiPredicate<String, String> mayOffer = config.mayOffer();
         List<Listing> judged = all.stream()
@@ -95,13 +95,13 @@ record ServiceDirectory(
     }
 
     /** Only the addresses in the subnets that this host routes to that member. */
-    private Stream<Listing> offers(Advertisement claim) {
-        List<Prefix> subnets = view.named(claim.name()).map(Peer::subnets).orElse(List.of());
-        return claim.attachment().instances().stream()
+    private Stream<Listing> offers(Advertisement advert) {
+        List<Prefix> subnets = view.named(advert.name()).map(Peer::subnets).orElse(List.of());
+        return advert.attachment().instances().stream()
                 .map(one -> one.within(subnets))
                 .filter(one -> !one.addresses().isEmpty())
                 .distinct()
-                .map(one -> Listing.of(one, claim.name()));
+                .map(one -> Listing.of(one, advert.name()));
     }
 
     private boolean isDoubtful(Listing one) {

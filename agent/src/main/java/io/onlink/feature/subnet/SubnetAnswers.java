@@ -41,10 +41,10 @@ public final class SubnetAnswers implements Newcomers {
     public void lost(NodeName name) { subnets.forgetSearch(name); }
 
     @Override
-    public List<Held> answer(MemberTable members, LocalClaim own, List<Advertisement> claims, List<Peer> routed, boolean complete, long now) {
-        acks.conflicts(own.local(), claims).forEach(conflict -> conflict.tell(membership));
+    public List<Held> answer(MemberTable members, LocalClaim own, List<Advertisement> adverts, List<Peer> routed, boolean complete, long now) {
+        acks.conflicts(own.local(), adverts).forEach(conflict -> conflict.tell(membership));
         if (complete && !awaitsMembers(now)) {
-            acks.due(own.local(), claims, subnets::objectsTo).forEach(chooser -> SubnetAckCodec.send(chooser, membership));
+            acks.due(own.local(), adverts, subnets::objectsTo).forEach(chooser -> SubnetAckCodec.send(chooser, membership));
         }
         return held(members, routed, acks.promised(), own.now().reservations().held());
     }

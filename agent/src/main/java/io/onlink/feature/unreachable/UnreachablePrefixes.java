@@ -136,7 +136,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         Set<Ip> needed = new HashSet<>(seedsAndGateways(config, dump).keySet());
         needed.add(nodeIp);
         needed.addAll(nameServers);
-        PeerCacheFile.read(config.stateDir()).forEach(peer -> needed.add(peer.nodeIp()));
+        PeerCacheFile.read(config.stateDir()).forEach(advert -> needed.add(advert.nodeIp()));
         return config.overlay().stream()
                 .filter(prefix -> config.overlayUnreachable() && needed.stream().noneMatch(prefix::contains))
                 .collect(Collectors.toSet());
@@ -178,7 +178,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         underlay.put(links.nodeIp(), NODE_IP);
         if (known == null) {
             List<Advertisement> cached = PeerCacheFile.read(config.stateDir());
-            cached.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
+            cached.forEach(advert -> underlay.put(advert.nodeIp(), NODE_IP));
             known = new KnownSubnets(earlierSubnets(dump, cached));
             for (ReservedSubnets.Reserved one : register.reserved().oldestFirst()) {
                 known.wasOf(one.subnet(), one.owner());
@@ -265,7 +265,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private List<Prefix> earlierSubnets(Dump dump, List<Advertisement> cached) {
         List<Prefix> subnets = new ArrayList<>(file.last());
         if (required) {
-            cached.forEach(peer -> subnets.addAll(peer.subnets()));
+            cached.forEach(advert -> subnets.addAll(advert.subnets()));
             dump.table().routes().stream().filter(Route::intact).map(Route::dst).forEach(subnets::add);
         }
         dump.table().unreachable().stream()

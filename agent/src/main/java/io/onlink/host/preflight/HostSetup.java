@@ -433,8 +433,8 @@ public final class HostSetup {
     private Ipv4 nodeIpByPreviousPeers() throws ExitException, KernelException {
         Map<Ipv4, Ipv4> sources = new LinkedHashMap<>();
         Dump dump = kernel.dump();
-        for (Advertisement peer : PeerCacheFile.read(config.stateDir())) {
-            NodeIp.sourceFor(peer.nodeIp(), dump, linux).ifPresent(source -> sources.put(peer.nodeIp(), source));
+        for (Advertisement advert : PeerCacheFile.read(config.stateDir())) {
+            NodeIp.sourceFor(advert.nodeIp(), dump, linux).ifPresent(source -> sources.put(advert.nodeIp(), source));
         }
         if (sources.isEmpty()) {
             // After this host has left the mesh, its stored list of peers is empty, but the file that it keeps for

@@ -59,8 +59,8 @@ public final class Messenger {
      * Sends a message only to the address that the peer has signed, so that no other member can redirect it. The message takes no detour, and
      * can be lost. Shared NAT is the exception: see {@code NatMappings}.
      */
-    public void sendDirectly(Advertisement peer, FrameType type, byte[] payload) {
-        delivery.sendDirectly(peer, type, payload);
+    public void sendDirectly(Advertisement advert, FrameType type, byte[] payload) {
+        delivery.sendDirectly(advert, type, payload);
     }
 
     /** Sets a receiver that runs on the thread of gossip. It must not wait. */

@@ -30,13 +30,13 @@ public record ClaimPolicy(List<Prefix> overlay, PrefixLengths minPrefixLength, O
  /** An approver decides what each host may claim. It gives the same answers on all hosts. */
  public interface Approver {
    /** Returns why the host may not have its name, its addresses or its subnets, or nothing if it may. */
-   Optional<Rejection> refuse(Advertisement claim);
+   Optional<Rejection> refuse(Advertisement advert);
 
    /** Returns whether the host may attract the traffic for this prefix. */
-   boolean allows(Advertisement claim, Prefix prefix);
+   boolean allows(Advertisement advert, Prefix prefix);
 
    /** Returns whether the approval of this host names the host's node key. */
-   boolean namesKey(Advertisement claim);
+   boolean namesKey(Advertisement advert);
  }
 
  /** Hosts can forward to networks outside the overlay. This interface decides which host gets that traffic. */
@@ -47,30 +47,30 @@ public record ClaimPolicy(List<Prefix> overlay, PrefixLengths minPrefixLength, O
    /**
     * Returns the view with the routes to those networks.
     *
-    * @param claims the advertisements of all hosts, this one included
+    * @param adverts the advertisements of all hosts, this one included
     * @param advertised see {@code MemberTable.advertised}
     */
-   PeerView add(PeerView view, LocalConstraints here, List<Advertisement> claims, UnaryOperator<Advertisement> advertised);
+   PeerView add(PeerView view, LocalConstraints here, List<Advertisement> adverts, UnaryOperator<Advertisement> advertised);
  }
 
  /** Returns whether an approver has tied this host's name to its node key. */
- public boolean namesKey(Advertisement claim) { return approver.isPresent() && approver.get().namesKey(claim); }
+ public boolean namesKey(Advertisement advert) { return approver.isPresent() && approver.get().namesKey(advert); }
 
  /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */
-    public Optional<Rejection> refuse(Advertisement claim) {
-        if (!isValid(claim.generation()) || !isValid(claim.seniority())) {
-            return refused(claim, Reason.OVERFLOW, "its generation or seniority is not 0 to " + MAX_COUNT);
+    public Optional<Rejection> refuse(Advertisement advert) {
+        if (!isValid(advert.generation()) || !isValid(advert.seniority())) {
+            return refused(advert, Reason.OVERFLOW, "its generation or seniority is not 0 to " + MAX_COUNT);
         }
-        if (!claim.nodeIp().isUnicast()) {
-            return refused(claim, Reason.NODE_IP, "node IP " + claim.nodeIp() + " is not a unicast address");
+        if (!advert.nodeIp().isUnicast()) {
+            return refused(advert, Reason.NODE_IP, "node IP " + advert.nodeIp() + " is not a unicast address");
         }
-        return approver.flatMap(one -> one.refuse(claim));
+        return approver.flatMap(one -> one.refuse(advert));
     }
 
 
     /** Returns the rejection of a whole claim. */
- public static Optional<Rejection> refused(Advertisement claim, Reason reason, String text) {
-        return Optional.of(new Rejection(claim.name().text(), reason, text, claim.subnets()));
+ public static Optional<Rejection> refused(Advertisement advert, Reason reason, String text) {
+        return Optional.of(new Rejection(advert.name().text(), reason, text, advert.subnets()));
     }
 
     private static boolean isValid(long count) {

@@ -44,9 +44,9 @@ public record DuplicateNames(Map<NodeName, Advertisement> keepers, List<Advertis
         }
 
         List<Advertisement> others = new ArrayList<>();
-        hosts.forEach((name, runs) -> {
+        hosts.forEach((name, adverts) -> {
             List<Advertisement> ranked =
-                    runs.values().stream().sorted(RIGHT_TO_THE_NAME).toList();
+                    adverts.values().stream().sorted(RIGHT_TO_THE_NAME).toList();
             keepers.put(name, ranked.get(0));
             others.addAll(ranked.subList(1, ranked.size()));
         });

@@ -125,9 +125,9 @@ public final class LocalClaim {
         Advertisement before = now;
         long generation = now.generation();
         long seniority = now.seniority();
-        for (Advertisement run : formerRuns) {
-            generation = isToFollow(run) ? Math.max(generation, after(run.generation())) : generation;
-            seniority = seniority == 0 && run.isRunOf(local()) ? run.seniority() : seniority;
+        for (Advertisement advert : formerRuns) {
+            generation = isToFollow(advert) ? Math.max(generation, after(advert.generation())) : generation;
+            seniority = seniority == 0 && advert.isRunOf(local()) ? advert.seniority() : seniority;
         }
         if (seniority == 0 && complete) {
             long last =
@@ -170,8 +170,8 @@ public final class LocalClaim {
         return changed;
     }
 
-    private boolean isToFollow(Advertisement run) {
-        return run.supersedes(now) && (now.key().isEmpty() || run.generation() < MAX_FOLLOWED);
+    private boolean isToFollow(Advertisement advert) {
+        return advert.supersedes(now) && (now.key().isEmpty() || advert.generation() < MAX_FOLLOWED);
     }
 
     private static long after(long count) {

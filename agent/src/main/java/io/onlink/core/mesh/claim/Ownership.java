@@ -40,8 +40,8 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
      *
      * @param self this node; the owners do not depend on it
      */
-    public static Ownership of(ClaimPolicy rules, Collection<Advertisement> claims, Advertisement self) {
-        return new Contest(rules, self).decide(claims);
+    public static Ownership of(ClaimPolicy rules, Collection<Advertisement> adverts, Advertisement self) {
+        return new Contest(rules, self).decide(adverts);
     }
 
     private static final class Contest {
@@ -59,26 +59,26 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
             this.mine = Set.copyOf(self.subnets());
         }
 
-        Ownership decide(Collection<Advertisement> claims) {
+        Ownership decide(Collection<Advertisement> adverts) {
             int seen = 0;
-            List<Advertisement> valid = validClaims(claims);
-            for (Advertisement claim : valid.stream().sorted(BY_SENIORITY).toList()) {
+            List<Advertisement> valid = validClaims(adverts);
+            for (Advertisement advert : valid.stream().sorted(BY_SENIORITY).toList()) {
                 if (seen++ > PeerView.MAX_MEMBERS) {
                     reject(
-                            claim,
+                            advert,
                             Reason.TOO_MANY,
                             "the mesh is full: a host can have " + PeerView.MAX_MEMBERS + " peers");
-                } else if (claimNodeIp(claim)) {
-                    List<Prefix> subnets = new ArrayList<>(claim.subnets());
-                    subnets.removeIf(subnet -> !claimSubnet(claim, subnet));
+                } else if (claimNodeIp(advert)) {
+                    List<Prefix> subnets = new ArrayList<>(advert.subnets());
+                    subnets.removeIf(subnet -> !claimSubnet(advert, subnet));
                     owners.put(
-                            claim.name(),
-                            Peer.of(claim, subnets, self));
+                            advert.name(),
+                            Peer.of(advert, subnets, self));
                 }
             }
             Map<NodeName, Peer> byName = new LinkedHashMap<>(2 * owners.size());
             valid.stream()
-                    .map(claim -> owners.get(claim.name()))
+                    .map(advert -> owners.get(advert.name()))
                     .filter(Objects::nonNull)
                     .sorted(Comparator.comparing(Peer::name))
                     .forEach(owner -> byName.put(owner.name(), owner));
@@ -86,14 +86,14 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
         }
 
         /** The valid claim that counts for each name. */
-        private List<Advertisement> validClaims(Collection<Advertisement> claims) {
+        private List<Advertisement> validClaims(Collection<Advertisement> adverts) {
             List<Advertisement> valid = new ArrayList<>();
-            for (Advertisement claim : claims) {
-                Rejection refusal = rules.refuse(claim).orElse(null);
+            for (Advertisement advert : adverts) {
+                Rejection refusal = rules.refuse(advert).orElse(null);
                 if (refusal != null) {
                     rejections.add(refusal);
                 } else {
-                    valid.add(claim);
+                    valid.add(advert);
                 }
             }
             DuplicateNames names = DuplicateNames.resolve(valid);
@@ -108,38 +108,38 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
             return List.copyOf(names.keepers().values());
         }
 
-        private boolean claimNodeIp(Advertisement claim) {
-            Map.Entry<Prefix, NodeName> around = subnetOwners.floorEntry(new Prefix(claim.nodeIp(), 32));
-            if (around != null && around.getKey().contains(claim.nodeIp())) {
-                String text = claim.describeNodeIp() + " is inside " + claimedFirst(around);
-                return reject(claim, Reason.NODE_IP, text);
+        private boolean claimNodeIp(Advertisement advert) {
+            Map.Entry<Prefix, NodeName> around = subnetOwners.floorEntry(new Prefix(advert.nodeIp(), 32));
+            if (around != null && around.getKey().contains(advert.nodeIp())) {
+                String text = advert.describeNodeIp() + " is inside " + claimedFirst(around);
+                return reject(advert, Reason.NODE_IP, text);
             }
-            NodeName first = nodeIps.putIfAbsent(claim.nodeIp(), claim.name());
-            return first == null || reject(claim, Reason.NODE_IP, claim.describeNodeIp() + " belongs to " + first);
+            NodeName first = nodeIps.putIfAbsent(advert.nodeIp(), advert.name());
+            return first == null || reject(advert, Reason.NODE_IP, advert.describeNodeIp() + " belongs to " + first);
         }
 
-        private boolean claimSubnet(Advertisement claim, Prefix subnet) {
+        private boolean claimSubnet(Advertisement advert, Prefix subnet) {
             if (!isInOverlay(subnet)) {
-                return reject(claim, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is not inside " + rules.overlay());
+                return reject(advert, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is not inside " + rules.overlay());
             }
             // Agents of version 0.1.0 have no such rule for IPv4, and all nodes must agree on the owners.
             if (subnet.family() == Family.IPV6 && !subnet.base().isUnicast()) {
-                return reject(claim, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is neither unique local nor global");
+                return reject(advert, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is neither unique local nor global");
             }
             int shortest = rules.minPrefixLength().of(subnet.family());
             if (subnet.length() < shortest) {
-                return reject(claim, subnet, Reason.TOO_SHORT, subnet + " is shorter than a /" + shortest);
+                return reject(advert, subnet, Reason.TOO_SHORT, subnet + " is shorter than a /" + shortest);
             }
             Map.Entry<Prefix, NodeName> owned = overlapping(subnet);
             if (owned != null) {
                 Reason reason = mine.contains(owned.getKey()) ? Reason.OWN_SUBNET : Reason.CONTESTED;
-                return reject(claim, subnet, reason, subnet + " overlaps " + claimedFirst(owned));
+                return reject(advert, subnet, reason, subnet + " overlaps " + claimedFirst(owned));
             }
             Ip inside = nodeIps.ceilingKey(subnet.base());
             if (inside != null && subnet.contains(inside)) {
-                return reject(claim, subnet, Reason.UNDERLAY, subnet + " contains the node IP " + inside);
+                return reject(advert, subnet, Reason.UNDERLAY, subnet + " contains the node IP " + inside);
             }
-            subnetOwners.put(subnet, claim.name());
+            subnetOwners.put(subnet, advert.name());
             return true;
         }
 
@@ -166,13 +166,13 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
             return above != null && above.getKey().overlaps(subnet) ? above : null;
         }
 
-        private boolean reject(Advertisement claim, Reason reason, String text) {
-            rejections.add(new Rejection(claim.name().text(), reason, text, claim.subnets()));
+        private boolean reject(Advertisement advert, Reason reason, String text) {
+            rejections.add(new Rejection(advert.name().text(), reason, text, advert.subnets()));
             return false;
         }
 
-        private boolean reject(Advertisement claim, Prefix subnet, Reason reason, String text) {
-            rejections.add(new Rejection(claim.name().text(), reason, text, List.of(subnet)));
+        private boolean reject(Advertisement advert, Prefix subnet, Reason reason, String text) {
+            rejections.add(new Rejection(advert.name().text(), reason, text, List.of(subnet)));
             return false;
         }
     }

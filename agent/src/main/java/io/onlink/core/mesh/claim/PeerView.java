@@ -95,14 +95,14 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
     }
 
     /** Decides about the claims of all other nodes. */
-    public static PeerView of(LocalConstraints here, Collection<Advertisement> claims) {
-        return of(here, claims, UnaryOperator.identity());
+    public static PeerView of(LocalConstraints here, Collection<Advertisement> adverts) {
+        return of(here, adverts, UnaryOperator.identity());
     }
 
     /** The same if some claims rank last because their agents are silent; see {@code MemberTable.advertised}. */
     public static PeerView of(
-            LocalConstraints here, Collection<Advertisement> claims, UnaryOperator<Advertisement> advertised) {
-        List<Advertisement> all = new ArrayList<>(claims);
+            LocalConstraints here, Collection<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
+        List<Advertisement> all = new ArrayList<>(adverts);
         all.add(here.self());
         Ownership ownership = Ownership.of(here.rules(), all, here.self());
         LocalCheck local = new LocalCheck(
@@ -111,7 +111,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                         .filter(one -> one.reason() != Reason.DUPLICATE_NAME
                                 || !one.member().equals(here.self().name().text()))
                         .toList());
-        claims.forEach(local::checkName);
+        adverts.forEach(local::checkName);
         List<Peer> peers = new ArrayList<>();
         for (Peer owner : ownership.owners().values()) {
             List<Prefix> subnets = local.usable(owner);
@@ -143,13 +143,13 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
             }
         }
 
-        void checkName(Advertisement claim) {
-            if (claim.name().equals(here.self().name())) {
+        void checkName(Advertisement advert) {
+            if (advert.name().equals(here.self().name())) {
                 rejections.add(new Rejection(
-                        claim.name().text(),
+                        advert.name().text(),
                         Reason.OWN_NAME,
-                        "the host at " + claim.address() + " has this host's name; give one of them another node-name",
-                        claim.subnets()));
+                        "the host at " + advert.address() + " has this host's name; give one of them another node-name",
+                        advert.subnets()));
             }
         }
 

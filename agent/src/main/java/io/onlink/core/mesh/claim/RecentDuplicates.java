@@ -59,38 +59,38 @@ public final class RecentDuplicates {
     public List<Advertisement> among(Collection<Advertisement> live, long now) {
         snapshots++;
         List<Advertisement> uncounted = new ArrayList<>();
-        for (Advertisement run : live) {
-            Host host = host(run, now);
+        for (Advertisement advert : live) {
+            Host host = host(advert, now);
             host.snapshot = snapshots;
             if (!host.counts) {
-                uncounted.add(run);
+                uncounted.add(advert);
             }
         }
         Predicate<Host> gone = host -> host.snapshot != snapshots;
         hosts.values().removeIf(named -> named.removeIf(gone) && named.isEmpty());
         List<Advertisement> recent = new ArrayList<>();
-        for (Advertisement run : uncounted) {
-            Host host = host(run, now);
-            boolean second = run.name().equals(self.name())
-                    ? !run.nodeIp().equals(self.nodeIp())
-                    : host.since - Objects.requireNonNull(hosts.get(run.name())).get(0).since > 0;
+        for (Advertisement advert : uncounted) {
+            Host host = host(advert, now);
+            boolean second = advert.name().equals(self.name())
+                    ? !advert.nodeIp().equals(self.nodeIp())
+                    : host.since - Objects.requireNonNull(hosts.get(advert.name())).get(0).since > 0;
             host.counts = !second || now - host.since >= settle;
             if (!host.counts) {
-                recent.add(run);
+                recent.add(advert);
             }
         }
-        until = recent.stream().mapToLong(run -> host(run, now).since + settle).min();
+        until = recent.stream().mapToLong(advert -> host(advert, now).since + settle).min();
         return recent;
     }
 
-    private Host host(Advertisement run, long now) {
-        List<Host> named = hosts.computeIfAbsent(run.name(), name -> new ArrayList<>(1));
+    private Host host(Advertisement advert, long now) {
+        List<Host> named = hosts.computeIfAbsent(advert.name(), name -> new ArrayList<>(1));
         for (Host host : named) {
-            if (host.nodeIp.equals(run.nodeIp())) {
+            if (host.nodeIp.equals(advert.nodeIp())) {
                 return host;
             }
         }
-        Host added = new Host(run.nodeIp(), now);
+        Host added = new Host(advert.nodeIp(), now);
         named.add(added);
         return added;
     }

@@ -30,9 +30,9 @@ public final class ViewHash {
     }
 
     /** The same on a host in a private network. All hosts have to use the public addresses of these claims. */
-    public static long of(Advertisement self, PeerView view, Set<NodeName> silent, Collection<Advertisement> claims) {
+    public static long of(Advertisement self, PeerView view, Set<NodeName> silent, Collection<Advertisement> adverts) {
         Map<NodeName, Ipv4> addresses = new HashMap<>(Map.of(self.name(), self.publicIp()));
-        claims.forEach(claim -> addresses.putIfAbsent(claim.name(), claim.publicIp()));
+        adverts.forEach(advert -> addresses.putIfAbsent(advert.name(), advert.publicIp()));
         List<Peer> all = new ArrayList<>(view.peers());
         all.removeIf(peer -> silent.contains(peer.name()));
         all.add(new Peer(self.name(), self.nodeIp(), self.subnets()));

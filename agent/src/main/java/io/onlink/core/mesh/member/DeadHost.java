@@ -19,10 +19,10 @@ public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) 
     /** Monitoring lists a dead host for this long. The alert for that host fires after five minutes. */
     public static final Duration LISTED = Duration.ofHours(1);
 
-    static DeadHost of(Advertisement claim, Instant since) {
-        boolean tellsPort = claim.features().contains(Feature.REPORTS);
-        int httpPort = tellsPort ? claim.attachment().httpPort() : -1;
-        return new DeadHost(claim.name(), claim.address().reachedAt(), httpPort, since);
+    static DeadHost of(Advertisement advert, Instant since) {
+        boolean tellsPort = advert.features().contains(Feature.REPORTS);
+        int httpPort = tellsPort ? advert.attachment().httpPort() : -1;
+        return new DeadHost(advert.name(), advert.address().reachedAt(), httpPort, since);
     }
 
     /** Reads a line of the state file {@code dead}; throws {@link IllegalArgumentException} if it is damaged. */

@@ -76,8 +76,8 @@ public final class Exclusions {
         return byName.getOrDefault(node.name(), List.of()).stream().anyMatch(removal -> removal.covers(node));
     }
 
-    public boolean isRemoved(Advertisement claim) {
-        return byName.containsKey(claim.name()) && isRemoved(KnownNode.of(claim, 0));
+    public boolean isRemoved(Advertisement advert) {
+        return byName.containsKey(advert.name()) && isRemoved(KnownNode.of(advert, 0));
     }
 
     /** Returns the advertisements of the removed hosts whose agents gossip still hears. */
@@ -85,8 +85,8 @@ public final class Exclusions {
         return heard;
     }
 
-    public void heard(List<Advertisement> runs) {
-        heard = List.copyOf(runs);
+    public void heard(List<Advertisement> adverts) {
+        heard = List.copyOf(adverts);
     }
 
     /** Returns whether this agent has learned of a host's removal within the last ten seconds. */

@@ -42,9 +42,9 @@ final class HeardRuns {
         ended.keySet().removeIf(boot -> !wasHeard(boot));
         heard = new ArrayList<>();
         others.clear();
-        alive.forEach(run -> (credible.test(run) ? heard : others).add(run));
+        alive.forEach(advert -> (credible.test(advert) ? heard : others).add(advert));
         searches = heard.stream()
-                .filter(run -> run.reservations().wanted().isPresent())
+                .filter(advert -> advert.reservations().wanted().isPresent())
                 .toList();
         DuplicateNames names = DuplicateNames.resolve(heard);
         others.addAll(names.others());
@@ -60,32 +60,32 @@ final class HeardRuns {
      * A leave ends all runs of the agent up to then. Gossip may hold an earlier run alive for some seconds if the agent was
      * killed and restarted just before it left. When gossip drops that run, it has left too.
      */
-    void left(Advertisement run) {
+    void left(Advertisement advert) {
         heard.stream()
-                .filter(one -> one.name().equals(run.name()) && one.nodeIp().equals(run.nodeIp()))
+                .filter(one -> one.name().equals(advert.name()) && one.nodeIp().equals(advert.nodeIp()))
                 .map(Advertisement::boot)
                 .filter(this::wasHeard)
-                .forEach(boot -> ended.put(boot, run.name()));
+                .forEach(boot -> ended.put(boot, advert.name()));
     }
 
-    boolean hasLeft(Advertisement run) {
-        return run.name().equals(ended.get(run.boot()));
+    boolean hasLeft(Advertisement advert) {
+        return advert.name().equals(ended.get(advert.boot()));
     }
 
     private boolean wasHeard(long boot) {
-        return previous.stream().anyMatch(run -> run.boot() == boot);
+        return previous.stream().anyMatch(advert -> advert.boot() == boot);
     }
 
     /** The claim of a peer after gossip has heard this run; empty if the run only chose the peer's subnet. */
-    Optional<Advertisement> follow(Advertisement before, Advertisement run) {
-        if (endedSearches.getOrDefault(run.name(), List.of()).contains(run)) {
+    Optional<Advertisement> follow(Advertisement before, Advertisement advert) {
+        if (endedSearches.getOrDefault(advert.name(), List.of()).contains(advert)) {
             return Optional.empty();
         }
-        if (before.reservations().wanted().isPresent() && !run.subnets().isEmpty()) {
-            endedSearches.put(run.name(), List.of(before));
+        if (before.reservations().wanted().isPresent() && !advert.subnets().isEmpty()) {
+            endedSearches.put(advert.name(), List.of(before));
         }
-        boolean unrankedRestart = run.seniority() == 0 && before.seniority() != 0 && run.isRunOf(before);
-        return Optional.of(unrankedRestart ? run.ranked(run.generation(), before.seniority()) : run);
+        boolean unrankedRestart = advert.seniority() == 0 && before.seniority() != 0 && advert.isRunOf(before);
+        return Optional.of(unrankedRestart ? advert.ranked(advert.generation(), before.seniority()) : advert);
     }
 
     /** Whether any run chooses its subnet. */
@@ -98,17 +98,17 @@ final class HeardRuns {
         searches.stream()
                 .collect(Collectors.groupingBy(Advertisement::name))
                 .forEach((name, ofName) -> claims.apply(name)
-                        .filter(claim -> !claim.subnets().isEmpty())
-                        .ifPresent(claim -> endedSearches.put(
+                        .filter(advert -> !advert.subnets().isEmpty())
+                        .ifPresent(advert -> endedSearches.put(
                                 name,
                                 ofName.stream()
-                                        .filter(run -> run.nodeIp().equals(claim.nodeIp()))
+                                        .filter(search -> search.nodeIp().equals(advert.nodeIp()))
                                         .toList())));
     }
 
     /** The peer with this claim has lost its routes. */
-    void forget(Advertisement claim) {
-        ended.remove(claim.boot());
-        endedSearches.remove(claim.name());
+    void forget(Advertisement advert) {
+        ended.remove(advert.boot());
+        endedSearches.remove(advert.name());
     }
 }

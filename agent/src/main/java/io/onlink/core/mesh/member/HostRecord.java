@@ -18,7 +18,7 @@ final class HostRecord {
 
     /** This is the peer's last advertisement while the local host routes to that peer, and null otherwise. */
     @Nullable
-    Advertisement claim;
+    Advertisement advert;
 
     /**
      * This id identifies the host's last known agent process. It is 0 if the local agent has seen no such id since it
@@ -61,11 +61,11 @@ final class HostRecord {
 
     /** Returns whether the routes to the host were removed, and the host is expected to return. */
     boolean isGone() {
-        return expected && claim == null;
+        return expected && advert == null;
     }
 
     /** Returns whether the routes to the host were removed, and the host is not expected to return. */
     boolean isFormer() {
-        return !expected && claim == null;
+        return !expected && advert == null;
     }
 }

@@ -81,10 +81,10 @@ public final class HostRegister {
     /**
      * An entry is a copy of the register's record of one peer, for other threads.
      *
-     * @param claim the peer's advertisement if this host routes to the peer; null otherwise
+     * @param advert the peer's advertisement if this host routes to the peer; null otherwise
      * @param heard whether gossip hears the peer's agent
      */
-    public record Entry(KnownNode node, @Nullable Advertisement claim, boolean heard) {}
+    public record Entry(KnownNode node, @Nullable Advertisement advert, boolean heard) {}
 
     private final RegisterFiles files;
     private final InstantSource clock;
@@ -118,47 +118,47 @@ public final class HostRegister {
      * Sets this host's own advertisement when the agent starts to manage routes. The register deletes any peer record
      * with this host's name, and adds none from then on.
      */
-    public synchronized void startAs(Advertisement claim) {
-        self = claim;
-        records.remove(claim.name());
+    public synchronized void startAs(Advertisement advert) {
+        self = advert;
+        records.remove(advert.name());
         change();
     }
 
     /**
-     * Notes that this host routes to the peer that advertises {@code claim}. A peer that is not configured as
+     * Notes that this host routes to the peer that advertises {@code advert}. A peer that is not configured as
      * short-lived then stays a mesh member even while unreachable. After {@code onlink forget}, the peer regains that
      * lasting membership only when {@code heard} is true, which means that gossip reports its agent as running.
      */
-    synchronized void routed(Advertisement claim, boolean heard) {
-        if (self != null && claim.name().equals(self.name())) {
+    synchronized void routed(Advertisement advert, boolean heard) {
+        if (self != null && advert.name().equals(self.name())) {
             return;
         }
-        HostRecord host = records.get(claim.name());
+        HostRecord host = records.get(advert.name());
         boolean isNew = host == null;
-        boolean sameKey = host != null && host.node.key().equals(claim.key());
-        KnownNode node = KnownNode.of(claim, host != null && sameKey ? host.node.since() : seconds());
+        boolean sameKey = host != null && host.node.key().equals(advert.key());
+        KnownNode node = KnownNode.of(advert, host != null && sameKey ? host.node.since() : seconds());
         if (host == null) {
             host = new HostRecord(node);
-            records.put(claim.name(), host);
+            records.put(advert.name(), host);
         } else if (!sameKey && !host.isFormer()) {
             listener.keyChanged(host.node, node);
         }
-        if (heard && (!host.heard || host.boot != claim.boot())) {
-            arrived.add(claim.name());
+        if (heard && (!host.heard || host.boot != advert.boot())) {
+            arrived.add(advert.name());
         }
-        if (claim.isEphemeral() && (host.expected || host.claim == null)) {
+        if (advert.isEphemeral() && (host.expected || host.advert == null)) {
             release(host, seconds());
-        } else if (!claim.isEphemeral() && (heard || isNew)) {
+        } else if (!advert.isEphemeral() && (heard || isNew)) {
             host.expected = true;
         }
         host.node = node;
-        host.claim = claim;
-        host.boot = claim.boot();
+        host.advert = advert;
+        host.boot = advert.boot();
         host.heard = heard;
         host.death = null;
         host.saidToHaveLeft &= !heard;
-        host.lastSubnets = claim.subnets().isEmpty() ? host.lastSubnets : claim.subnets();
-        ended.remove(claim.name());
+        host.lastSubnets = advert.subnets().isEmpty() ? host.lastSubnets : advert.subnets();
+        ended.remove(advert.name());
         change();
     }
 
@@ -184,10 +184,10 @@ public final class HostRegister {
             release(host, 0);
         } else if (!host.expected && !host.saidToHaveLeft) {
             release(host, seconds());
-        } else if (cause.isDeath() && !host.saidToHaveLeft && host.claim != null) {
-            host.death = DeadHost.of(host.claim, Instant.ofEpochSecond(seconds()));
+        } else if (cause.isDeath() && !host.saidToHaveLeft && host.advert != null) {
+            host.death = DeadHost.of(host.advert, Instant.ofEpochSecond(seconds()));
         }
-        host.claim = null;
+        host.advert = null;
         host.heard = false;
         arrived.remove(name);
         numberLoss(host);
@@ -203,7 +203,7 @@ public final class HostRegister {
             return;
         }
         for (HostRecord host : records.values()) {
-            if (host.claim == null && host.boot != 0 && gossip.provesLeave(host.boot, host.node.key())) {
+            if (host.advert == null && host.boot != 0 && gossip.provesLeave(host.boot, host.node.key())) {
                 end(host, Cause.LEFT, 0);
                 host.boot = 0;
                 host.lastSubnets = List.of();
@@ -330,8 +330,8 @@ public final class HostRegister {
         Set<Ipv4> ofLasting = new HashSet<>();
         Set<Ipv4> inUse = new HashSet<>();
         for (HostRecord host : records.values()) {
-            if (host.claim != null) {
-                inUse.add(host.claim.address().reachedAt());
+            if (host.advert != null) {
+                inUse.add(host.advert.address().reachedAt());
             }
             if (host.heard && host.expected) {
                 ofLasting.add(host.node.nodeIp());
@@ -466,7 +466,7 @@ public final class HostRegister {
     }
 
     private static Entry entry(HostRecord host) {
-        return new Entry(host.node, host.claim, host.heard);
+        return new Entry(host.node, host.advert, host.heard);
     }
 
     /** Returns the hosts that are neither routed to nor expected to return, beginning with the one lost first. */

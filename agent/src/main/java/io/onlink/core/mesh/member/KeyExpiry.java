@@ -26,8 +26,8 @@ final class KeyExpiry {
     }
 
     /** What is known about a silent peer, if its mesh key counts too. Empty if the peer is expelled. */
-    Optional<Silence> judge(Advertisement peer, Silence known, long silentSince, long now) {
-        OptionalLong deletedAt = proofs.unprovenSince(peer);
+    Optional<Silence> judge(Advertisement advert, Silence known, long silentSince, long now) {
+        OptionalLong deletedAt = proofs.unprovenSince(advert);
         if (deletedAt.isEmpty()) {
             return Optional.of(known);
         }

@@ -110,23 +110,23 @@ public final class KeyProofs {
     }
 
     /** The previous run has stored this peer, or it returns with the proof that it had. That is a proof, unless a deletion is pending. */
-    synchronized void restored(Advertisement peer) {
+    synchronized void restored(Advertisement advert) {
         if (checked && !isPending()) {
-            proven.add(peer.nodeIp());
+            proven.add(advert.nodeIp());
         }
     }
 
     /** Whether a peer may be stored for the next run, which checks it again only if a deletion is pending. */
-    public synchronized boolean mayStore(Advertisement peer) {
-        return isPending() || unprovenSince(peer).isEmpty();
+    public synchronized boolean mayStore(Advertisement advert) {
+        return isPending() || unprovenSince(advert).isEmpty();
     }
 
     /** When the last key was deleted, if the peer has given no proof since. */
-    synchronized OptionalLong unprovenSince(Advertisement peer) {
-        if (bootsHeard.remove(peer.nodeIp(), peer.boot())) {
-            proven.add(peer.nodeIp());
+    synchronized OptionalLong unprovenSince(Advertisement advert) {
+        if (bootsHeard.remove(advert.nodeIp(), advert.boot())) {
+            proven.add(advert.nodeIp());
         }
-        return proven.contains(peer.nodeIp()) ? OptionalLong.empty() : deletedAt;
+        return proven.contains(advert.nodeIp()) ? OptionalLong.empty() : deletedAt;
     }
 
     /** Whether a host that has only a deleted key may still have routes or IPsec keys here. */
@@ -147,7 +147,7 @@ public final class KeyProofs {
         proven.retainAll(addresses);
         bootsHeard.keySet().retainAll(addresses);
         long unproven =
-                peers.stream().filter(peer -> unprovenSince(peer).isPresent()).count();
+                peers.stream().filter(advert -> unprovenSince(advert).isPresent()).count();
         if (!applied || unproven > 0) {
             checkedAt = OptionalLong.empty();
         } else if (checkedAt.isEmpty()) {

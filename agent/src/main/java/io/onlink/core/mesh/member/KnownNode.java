@@ -30,8 +30,8 @@ public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Grant
         }
     }
 
-    public static KnownNode of(Advertisement claim, long since) {
-        return new KnownNode(claim.name(), claim.nodeIp(), claim.key(), Granted.of(claim.grant()), since);
+    public static KnownNode of(Advertisement advert, long since) {
+        return new KnownNode(advert.name(), advert.nodeIp(), advert.key(), Granted.of(advert.grant()), since);
     }
 
     /** The opposite of {@link #toString}; throws {@link IllegalArgumentException}. */

@@ -85,7 +85,7 @@ public final class MemberTable {
          * peer might have been removed from the mesh, or might know only a mesh key (a secret that members share) that
          * has been deleted on this host.
          */
-        default boolean mustNotReturn(Advertisement claim) {
+        default boolean mustNotReturn(Advertisement advert) {
             return false;
         }
     }
@@ -154,7 +154,7 @@ public final class MemberTable {
             absent.add(peer);
         }
         if (next.state.hasRoutes()) {
-            register.routed(next.claim, next instanceof Alive);
+            register.routed(next.advert, next instanceof Alive);
         }
     }
 
@@ -182,12 +182,12 @@ public final class MemberTable {
      */
     public void restore(Collection<Advertisement> peers, Duration maxAge, long now) {
         cachedUntil = now + maxAge.toNanos();
-        for (Advertisement claim : peers) {
-            Silent peer = new Silent(claim, now);
+        for (Advertisement advert : peers) {
+            Silent peer = new Silent(advert, now);
             peer.cached = true;
             peer.askAt = now + GRACE.plusSeconds(peers.size() / 1000).toNanos();
             enter(peer, Silence.ASKED);
-            proofs.restored(claim);
+            proofs.restored(advert);
         }
     }
 
@@ -195,8 +195,8 @@ public final class MemberTable {
     public void gossip(MembershipSnapshot snapshot, long now) {
         Map<NodeName, Advertisement> alive = runs.update(snapshot.alive());
         for (PeerRecord peer : snapshot.left().isEmpty() ? List.<PeerRecord>of() : routed().toList()) {
-            if (snapshot.left().contains(peer.claim.boot())) {
-                runs.left(peer.claim);
+            if (snapshot.left().contains(peer.advert.boot())) {
+                runs.left(peer.advert);
                 endRoutes(peer, Cause.LEFT, now);
             }
         }
@@ -208,36 +208,36 @@ public final class MemberTable {
         List<PeerRecord> unheard =
                 routed().filter(peer -> !alive.containsKey(peer.name())).toList();
         Set<Ipv4> vacant = new HashSet<>();
-        unheard.forEach(peer -> vacant.add(peer.claim.nodeIp()));
+        unheard.forEach(peer -> vacant.add(peer.advert.nodeIp()));
         alive.values().forEach(one -> vacant.remove(one.nodeIp()));
         for (PeerRecord peer : unheard) {
-            if (runs.hasLeft(peer.claim)) {
+            if (runs.hasLeft(peer.advert)) {
                 endRoutes(peer, Cause.LEFT, now);
-            } else if (!vacant.contains(peer.claim.nodeIp()) && !peer.claim.hasPlaceholder()) {
+            } else if (!vacant.contains(peer.advert.nodeIp()) && !peer.advert.hasPlaceholder()) {
                 endRoutes(peer, Cause.REPLACED, now);
             } else if (peer instanceof Alive) {
-                enter(new Silent(peer.claim, now), Silence.ASKED);
+                enter(new Silent(peer.advert, now), Silence.ASKED);
             }
         }
     }
 
-    private void hear(Advertisement run) {
-        PeerRecord peer = routed(run.name());
-        Advertisement before = peer == null ? run : peer.claim;
-        Advertisement claim = runs.follow(before, run).orElse(null);
-        if (claim == null) {
+    private void hear(Advertisement heard) {
+        PeerRecord peer = routed(heard.name());
+        Advertisement before = peer == null ? heard : peer.advert;
+        Advertisement advert = runs.follow(before, heard).orElse(null);
+        if (advert == null) {
             return;
         }
         alone &= !(peer instanceof Silent);
         if (!(peer instanceof Alive)) {
-            enter(new Alive(claim), Event.HEARD);
-        } else if (!isSameObject(claim, before)) {
-            records.put(claim.name(), new Alive(claim));
-            register.routed(claim, true);
+            enter(new Alive(advert), Event.HEARD);
+        } else if (!isSameObject(advert, before)) {
+            records.put(advert.name(), new Alive(advert));
+            register.routed(advert, true);
         }
-        if (claim.subnets().isEmpty()) {
-            observer.claimsNothing(before, claim);
-            reserveSubnets(claim.name());
+        if (advert.subnets().isEmpty()) {
+            observer.claimsNothing(before, advert);
+            reserveSubnets(advert.name());
         }
     }
 
@@ -252,7 +252,7 @@ public final class MemberTable {
 
     /** Stops routing to a peer. The peer must be one that this host routes to now. */
     private void endRoutes(PeerRecord peer, Cause cause, long now) {
-        runs.forget(peer.claim);
+        runs.forget(peer.advert);
         observer.lost(peer.name());
         left += cause == Cause.LEFT || cause == Cause.DELETED || cause == Cause.REMOVED ? 1 : 0;
         boolean expected = register.lost(peer.name(), cause);
@@ -274,7 +274,7 @@ public final class MemberTable {
      */
     private boolean beginAbsence(Silent peer, Departure why, long now) {
         if (absent.size() >= Absence.MAX_PEERS
-                || proofs.unprovenSince(peer.claim).isPresent()) {
+                || proofs.unprovenSince(peer.advert).isPresent()) {
             return false;
         }
         Absence how = evidence.absence(peer.name()).orElse(null);
@@ -298,7 +298,7 @@ public final class MemberTable {
      */
     public boolean answered(NodeName name, long boot, Reachability answer, long now) {
         PeerRecord record = records.get(name);
-        if (record == null || record.claim.boot() != boot) {
+        if (record == null || record.advert.boot() != boot) {
             return false;
         }
         if (record instanceof Silent peer && peer.askedAt.isPresent()) {
@@ -315,7 +315,7 @@ public final class MemberTable {
     private boolean answeredWhileSilent(Silent peer, Reachability answer, long now) {
         boolean yielded = peer.yields;
         if (answer == Reachability.LATE) {
-            peer.yields = peer.claim.isGateway();
+            peer.yields = peer.advert.isGateway();
             return peer.yields != yielded;
         }
         PeerState.Reason verdict = judge(peer, answer, now);
@@ -338,8 +338,8 @@ public final class MemberTable {
         if (found.isEmpty() && !evidence.isUntried(peer.name())) {
             return new Departure(Cause.NO_ANSWER, now);
         }
-        peer.yields |= found.isEmpty() && peer.claim.isGateway();
-        Optional<Silence> withKey = keyExpiry.judge(peer.claim, found.orElse(Silence.UNTRIED), peer.silentSince, now);
+        peer.yields |= found.isEmpty() && peer.advert.isGateway();
+        Optional<Silence> withKey = keyExpiry.judge(peer.advert, found.orElse(Silence.UNTRIED), peer.silentSince, now);
         if (withKey.isEmpty()) {
             return new Departure(Cause.EXPELLED, now);
         }
@@ -393,7 +393,7 @@ public final class MemberTable {
         if (answer == Reachability.TUNNEL) {
             if (!endAbsenceIfDue(peer, takenNodeIps(), now)) {
                 Silent returned = new Silent(peer, now);
-                proofs.restored(peer.claim);
+                proofs.restored(peer.advert);
                 noteSilence(returned, Silence.REACHABLE, now);
                 enter(returned, Silence.REACHABLE);
             }
@@ -421,9 +421,9 @@ public final class MemberTable {
     private boolean endAbsenceIfDue(Absent peer, Set<Ipv4> takenNodeIps, long now) {
         if (now - peer.until >= 0) {
             drop(peer, Event.TIME_IS_UP);
-        } else if (!register.expects(peer.name()) || evidence.mustNotReturn(peer.claim)) {
+        } else if (!register.expects(peer.name()) || evidence.mustNotReturn(peer.advert)) {
             drop(peer, Event.MUST_NOT_RETURN);
-        } else if (takenNodeIps.contains(peer.claim.nodeIp())) {
+        } else if (takenNodeIps.contains(peer.advert.nodeIp())) {
             drop(peer, Event.DISPLACED);
         }
         return !records.containsKey(peer.name());
@@ -466,25 +466,25 @@ public final class MemberTable {
 
     /**
      * Drops a peer whose machine is known to be deleted, and returns true. Does nothing and returns false if the peer is
-     * unknown, is currently heard in gossip, or has restarted its agent since the advertisement {@code run}.
+     * unknown, is currently heard in gossip, or has restarted its agent since the advertisement {@code advert}.
      */
-    public boolean deleted(Advertisement run, long now) {
-        PeerRecord peer = records.get(run.name());
+    public boolean deleted(Advertisement advert, long now) {
+        PeerRecord peer = records.get(advert.name());
         if (peer instanceof Absent) {
-            register.lost(run.name(), Cause.DELETED);
+            register.lost(advert.name(), Cause.DELETED);
             drop(peer, new Departure(Cause.DELETED, now));
             return true;
         }
-        if (peer instanceof Silent && peer.claim.boot() == run.boot()) {
+        if (peer instanceof Silent && peer.advert.boot() == advert.boot()) {
             endRoutes(peer, Cause.DELETED, now);
             return true;
         }
         return false;
     }
 
-    /** Stops routing to the peer that is named in the advertisement {@code claim}, if this host routes to it. */
-    void endRoutes(Advertisement claim, Cause cause, long now) {
-        PeerRecord peer = routed(claim.name());
+    /** Stops routing to the peer that is named in the advertisement {@code advert}, if this host routes to it. */
+    void endRoutes(Advertisement advert, Cause cause, long now) {
+        PeerRecord peer = routed(advert.name());
         if (peer != null) {
             endRoutes(peer, cause, now);
         }
@@ -536,12 +536,12 @@ public final class MemberTable {
     private boolean keepsRoutesAlone() {
         return policy.keepWhenIsolated()
                 && routedCount() >= FEW
-                && !routed().allMatch(peer -> peer.claim.isEphemeral());
+                && !routed().allMatch(peer -> peer.advert.isEphemeral());
     }
 
     private boolean hearsPeerWithKey() {
         return routed().filter(peer -> !(peer instanceof Silent one) || one.silence == Silence.REACHABLE)
-                .anyMatch(peer -> proofs.unprovenSince(peer.claim).isEmpty());
+                .anyMatch(peer -> proofs.unprovenSince(peer.advert).isEmpty());
     }
 
     /**
@@ -608,8 +608,8 @@ public final class MemberTable {
 
     /** Returns the underlay addresses that both a peer without routes and a peer with routes have advertised. */
     private Set<Ipv4> takenNodeIps() {
-        Set<Ipv4> ofAbsent = absent.peers().map(peer -> peer.claim.nodeIp()).collect(Collectors.toSet());
-        return routed().map(peer -> peer.claim.nodeIp())
+        Set<Ipv4> ofAbsent = absent.peers().map(peer -> peer.advert.nodeIp()).collect(Collectors.toSet());
+        return routed().map(peer -> peer.advert.nodeIp())
                 .filter(ofAbsent::contains)
                 .collect(Collectors.toSet());
     }
@@ -617,12 +617,12 @@ public final class MemberTable {
     /** Returns the advertisement of the named peer if this host routes to that peer, and null otherwise. */
     public @Nullable Advertisement peer(NodeName name) {
         PeerRecord peer = routed(name);
-        return peer == null ? null : peer.claim;
+        return peer == null ? null : peer.advert;
     }
 
     /** Returns the advertisements of all peers that this host routes to. */
     public Collection<Advertisement> peers() {
-        return routed().map(peer -> peer.claim).toList();
+        return routed().map(peer -> peer.advert).toList();
     }
 
     /**
@@ -632,24 +632,24 @@ public final class MemberTable {
      * subnet.
      */
     public List<Advertisement> claims(long now) {
-        List<Advertisement> claims = new ArrayList<>(runs.others());
+        List<Advertisement> adverts = new ArrayList<>(runs.others());
         routed().forEach(peer -> {
             boolean last = peer instanceof Silent one && one.ranksLast(policy.hold(), now);
-            claims.add(last ? peer.claim.ranked(peer.claim.generation(), 0) : peer.claim);
+            adverts.add(last ? peer.advert.ranked(peer.advert.generation(), 0) : peer.advert);
         });
-        return claims;
+        return adverts;
     }
 
     /**
      * Returns the advertisement to use when choosing among the gateways of one outside network. If
-     * the sender of {@code claim} has not answered a liveness probe in time, the result has the lowest priority.
+     * the sender of {@code advert} has not answered a liveness probe in time, the result has the lowest priority.
      */
-    public Advertisement advertised(Advertisement claim) {
-        PeerRecord peer = routed(claim.name());
-        if (peer == null || peer.claim.boot() != claim.boot()) {
-            return claim;
+    public Advertisement advertised(Advertisement advert) {
+        PeerRecord peer = routed(advert.name());
+        if (peer == null || peer.advert.boot() != advert.boot()) {
+            return advert;
         }
-        return peer instanceof Silent one && one.yields ? claim.ranked(claim.generation(), 0) : peer.claim;
+        return peer instanceof Silent one && one.yields ? advert.ranked(advert.generation(), 0) : peer.advert;
     }
 
     /**
@@ -673,7 +673,7 @@ public final class MemberTable {
 
     /** Returns the last advertisements of the peers that this host no longer routes to, but still probes. */
     public List<Advertisement> absent() {
-        return absent.peers().map(peer -> peer.claim).toList();
+        return absent.peers().map(peer -> peer.advert).toList();
     }
 
     /**
@@ -688,7 +688,7 @@ public final class MemberTable {
     }
 
     /** Returns the advertisements of the peers that gossip hears. */
- public Stream<Advertisement> heard() { return routed().filter(Alive.class::isInstance).map(peer -> peer.claim); }
+ public Stream<Advertisement> heard() { return routed().filter(Alive.class::isInstance).map(peer -> peer.advert); }
 
  /** Returns whether a member wants a subnet that it does not have yet. */
  public boolean hasNewcomer() { return runs.hasChooser(); }

@@ -84,7 +84,7 @@ public final class NodeKeyCheck {
 
     private record Doubt(long since, long askAt) {}
 
-    private record Question(Advertisement claim, Advertisement known, Doubt doubt) {}
+    private record Question(Advertisement advert, Advertisement known, Doubt doubt) {}
 
     /**
      * Creates a filter against forged advertisements. The callback {@code confirm} asks the agent at a new
@@ -124,7 +124,7 @@ public final class NodeKeyCheck {
         // If the agent at a node IP has confirmed an advertisement as its own, those of other agent processes for that
         // node IP are dropped, even if their generation number says that they started later.
         for (Advertisement winner : pass.winners) {
-            pass.alive.removeIf(run -> run.nodeIp().equals(winner.nodeIp()) && run.boot() != winner.boot());
+            pass.alive.removeIf(advert -> advert.nodeIp().equals(winner.nodeIp()) && advert.boot() != winner.boot());
         }
         doubts = pass.doubted;
         signatures = pass.checked;
@@ -141,12 +141,12 @@ public final class NodeKeyCheck {
             keptUntil = now + AFTER_ROTATION.toNanos();
         });
         members.peers().stream()
-                .filter(peer -> exclusions.isRemoved(peer) || isLeftOut(peer))
-                .forEach(peer -> members.endRoutes(peer, Departure.Cause.REMOVED, now));
+                .filter(advert -> exclusions.isRemoved(advert) || isLeftOut(advert))
+                .forEach(advert -> members.endRoutes(advert, Departure.Cause.REMOVED, now));
     }
 
-    private boolean isLeftOut(Advertisement claim) {
-        return kept.isPresent() && !kept.get().contains(claim.name());
+    private boolean isLeftOut(Advertisement advert) {
+        return kept.isPresent() && !kept.get().contains(advert.name());
     }
 
     private Set<Long> provenLeaves(MembershipSnapshot heard) {
@@ -154,9 +154,9 @@ public final class NodeKeyCheck {
             return heard.left();
         }
         Set<Long> left = new HashSet<>(heard.left());
-        for (Advertisement peer : members.peers()) {
-            if (left.contains(peer.boot()) && !heard.provesLeave(peer)) {
-                left.remove(peer.boot());
+        for (Advertisement advert : members.peers()) {
+            if (left.contains(advert.boot()) && !heard.provesLeave(advert)) {
+                left.remove(advert.boot());
             }
         }
         return left;
@@ -222,23 +222,23 @@ public final class NodeKeyCheck {
             this.now = now;
         }
 
-        void judge(Advertisement claim) {
-            Advertisement known = members.peer(claim.name());
-            if (known != null && isSame(claim, known)) {
-                alive.add(claim);
+        void judge(Advertisement advert) {
+            Advertisement known = members.peer(advert.name());
+            if (known != null && isSame(advert, known)) {
+                alive.add(advert);
                 return;
             }
-            if (exclusions.isRemoved(claim)) {
-                removed.add(claim);
+            if (exclusions.isRemoved(advert)) {
+                removed.add(advert);
                 return;
             }
-            undecided |= known == null && !newNames.add(claim.name());
-            if (rules.namesKey(claim) && !isSigned(claim)) {
-                doubt(claim, known, "its grant names a node key, which has not signed it");
-            } else if (mayUseAddress(claim, known)
-                    && mayUseName(claim, known)
-                    && (!isLeftOut(claim) || confirmOrAsk(claim, claim, ""))) {
-                alive.add(claim);
+            undecided |= known == null && !newNames.add(advert.name());
+            if (rules.namesKey(advert) && !isSigned(advert)) {
+                doubt(advert, known, "its grant names a node key, which has not signed it");
+            } else if (mayUseAddress(advert, known)
+                    && mayUseName(advert, known)
+                    && (!isLeftOut(advert) || confirmOrAsk(advert, advert, ""))) {
+                alive.add(advert);
             }
         }
 
@@ -249,7 +249,7 @@ public final class NodeKeyCheck {
         void addPreferred() {
             if (!preferred.isEmpty()) {
                 Set<List<?>> passed = alive.stream()
-                        .map(run -> List.of(run.name(), run.boot(), run.key()))
+                        .map(advert -> List.of(advert.name(), advert.boot(), advert.key()))
                         .collect(Collectors.toSet());
                 preferred.stream()
                         .filter(known -> !passed.contains(List.of(known.name(), known.boot(), known.key())))
@@ -264,39 +264,39 @@ public final class NodeKeyCheck {
         void ask() {
             questions.sort(Comparator.comparingLong(question -> question.doubt.askAt - now));
             for (Question question : questions.subList(0, Math.min(questions.size(), MAX_QUESTIONS))) {
-                confirm.accept(question.claim, question.known);
-                doubted.put(question.claim.boot(), new Doubt(question.doubt.since, now + RETRY.toNanos()));
+                confirm.accept(question.advert, question.known);
+                doubted.put(question.advert.boot(), new Doubt(question.doubt.since, now + RETRY.toNanos()));
             }
         }
 
         /**
          * Returns whether both advertisements are equal. Their seniority (the rank by who claimed subnets first) is
-         * ignored if {@code claim} has the seniority 0, which means that it has no rank yet.
+         * ignored if {@code advert} has the seniority 0, which means that it has no rank yet.
          */
         @SuppressWarnings("ReferenceEquality") // An unchanged advertisement is usually the same object.
-        private boolean isSame(Advertisement claim, Advertisement known) {
-            return claim == known
+        private boolean isSame(Advertisement advert, Advertisement known) {
+            return advert == known
                     || known.equals(
-                            claim.seniority() == 0 ? claim.ranked(claim.generation(), known.seniority()) : claim);
+                            advert.seniority() == 0 ? advert.ranked(advert.generation(), known.seniority()) : advert);
         }
 
-        private boolean isSuccessor(Advertisement claim, Advertisement known) {
-            return claim.key().equals(known.key()) && claim.run().follows(known.run()) && isSigned(claim);
+        private boolean isSuccessor(Advertisement advert, Advertisement known) {
+            return advert.key().equals(known.key()) && advert.run().follows(known.run()) && isSigned(advert);
         }
 
         /**
-         * Returns whether the advertisement {@code claim} may use its node IP. A node IP belongs to the signing key
+         * Returns whether the advertisement {@code advert} may use its node IP. A node IP belongs to the signing key
          * that was accepted for it, also across agent restarts. An advertisement without that key's signature counts
          * only if the agent at that node IP confirms having sent it.
          *
          * @param named the already accepted advertisement with the same host name, if any
          */
-        private boolean mayUseAddress(Advertisement claim, @Nullable Advertisement named) {
-            Advertisement known = named != null && named.nodeIp().equals(claim.nodeIp()) ? named : at(claim.nodeIp());
-            if (known == null || known.key().isEmpty() || isSuccessor(claim, known)) {
+        private boolean mayUseAddress(Advertisement advert, @Nullable Advertisement named) {
+            Advertisement known = named != null && named.nodeIp().equals(advert.nodeIp()) ? named : at(advert.nodeIp());
+            if (known == null || known.key().isEmpty() || isSuccessor(advert, known)) {
                 return true;
             }
-            if (isEarlierRun(claim, known)) {
+            if (isEarlierRun(advert, known)) {
                 // The advertisement is from an earlier run of the host's agent. It goes to the member table too, which
                 // routes by the later run's advertisement, but falls back to this one if the later run leaves the mesh.
                 if (isHeard(known)) {
@@ -304,33 +304,33 @@ public final class NodeKeyCheck {
                 }
                 return true;
             }
-            return takeOver(claim, known);
+            return takeOver(advert, known);
         }
 
-        private boolean isEarlierRun(Advertisement claim, Advertisement known) {
-            return claim.name().equals(known.name())
-                    && claim.key().equals(known.key())
-                    && claim.boot() != known.boot()
-                    && !claim.supersedes(known)
+        private boolean isEarlierRun(Advertisement advert, Advertisement known) {
+            return advert.name().equals(known.name())
+                    && advert.key().equals(known.key())
+                    && advert.boot() != known.boot()
+                    && !advert.supersedes(known)
                     && (isHeard(known) || heard.provesLeave(known))
-                    && isSigned(claim);
+                    && isSigned(advert);
         }
 
         /**
-         * Returns whether the advertisement {@code claim} replaces {@code known}, the accepted one with the same node
-         * IP. For that, the agent at that node IP must confirm having sent {@code claim}.
+         * Returns whether the advertisement {@code advert} replaces {@code known}, the accepted one with the same node
+         * IP. For that, the agent at that node IP must confirm having sent {@code advert}.
          */
-        private boolean takeOver(Advertisement claim, Advertisement known) {
-            boolean sameName = claim.name().equals(known.name());
-            if (sameName && rules.namesKey(known) && !rules.namesKey(claim)) {
+        private boolean takeOver(Advertisement advert, Advertisement known) {
+            boolean sameName = advert.name().equals(known.name());
+            if (sameName && rules.namesKey(known) && !rules.namesKey(advert)) {
                 doubt(
-                        claim,
+                        advert,
                         known,
                         "the grant of " + known.name() + " names another node key; sign a grant for the new one");
                 return false;
             }
             boolean replaces = confirmOrAsk(
-                    claim,
+                    advert,
                     known,
                     "the agent at " + known.address() + " is known by the node key "
                             + known.key().map(NodeKey::fingerprint).orElseThrow()
@@ -342,31 +342,31 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the advertisement {@code claim} is allowed to use its host name. {@code known} is the already
+         * Returns whether the advertisement {@code advert} is allowed to use its host name. {@code known} is the already
          * accepted advertisement with that name, if any, and can have a different node IP.
          */
-        private boolean mayUseName(Advertisement claim, @Nullable Advertisement known) {
+        private boolean mayUseName(Advertisement advert, @Nullable Advertisement known) {
             if (known == null
-                    || known.nodeIp().equals(claim.nodeIp())
+                    || known.nodeIp().equals(advert.nodeIp())
                     || known.key().isEmpty()
                     || known.claim().hasGivenUp()
-                    || isSuccessor(claim, known)) {
+                    || isSuccessor(advert, known)) {
                 return true;
             }
-            String reason = "the host at " + known.address() + " has this name; give the one at " + claim.address()
+            String reason = "the host at " + known.address() + " has this name; give the one at " + advert.address()
                     + " another node-name" + (isHeard(known) ? "" : ifGone(known.name()));
             if (isHeard(known)
-                    && claim.boot() != known.boot()
+                    && advert.boot() != known.boot()
                     && !known.subnets().isEmpty()) {
                 // The member table gets the new advertisement without subnets and with the lowest priority in
                 // conflicts. So the known advertisement keeps the host name, and the new one is reported as a duplicate
                 // name.
-                alive.add(claim.withoutRights());
+                alive.add(advert.withoutRights());
                 preferred.add(known);
-            } else if (claim.key().equals(known.key()) && isSigned(claim)) {
-                return confirmOrAsk(claim, known, reason);
+            } else if (advert.key().equals(known.key()) && isSigned(advert)) {
+                return confirmOrAsk(advert, known, reason);
             } else {
-                doubt(claim, known, reason);
+                doubt(advert, known, reason);
             }
             return false;
         }
@@ -382,71 +382,71 @@ public final class NodeKeyCheck {
 
         /**
          * Returns whether the agent at the advertised address has confirmed that it sent the advertisement
-         * {@code claim}. If not, that agent is asked to. No agent is asked, and the result is false, if the two
+         * {@code advert}. If not, that agent is asked to. No agent is asked, and the result is false, if the two
          * advertisements differ and the sender of either is behind a shared NAT address.
          *
-         * @param known the accepted advertisement that {@code claim} would replace, or {@code claim} itself if no
+         * @param known the accepted advertisement that {@code advert} would replace, or {@code advert} itself if no
          *     replacement is being checked
          */
-        private boolean confirmOrAsk(Advertisement claim, Advertisement known, String reason) {
-            if (!claim.equals(known) && (claim.hasPlaceholder() || known.hasPlaceholder())) {
+        private boolean confirmOrAsk(Advertisement advert, Advertisement known, String reason) {
+            if (!advert.equals(known) && (advert.hasPlaceholder() || known.hasPlaceholder())) {
                 doubt(
-                        claim,
+                        advert,
                         known,
-                        claim.name().equals(known.name())
+                        advert.name().equals(known.name())
                                 ? "it does not follow the known claim of " + known.name()
                                         + ", whose host still answers; if both are the same host, reboot it"
                                 : "its node key gives it the same placeholder as " + known.name()
-                                        + "; run 'onlink reset' on " + claim.name() + ", and join again");
+                                        + "; run 'onlink reset' on " + advert.name() + ", and join again");
                 return false;
             }
-            if (confirmed.contains(claim)) {
-                winners.add(claim);
-                kept.ifPresent(names -> names.add(claim.name()));
+            if (confirmed.contains(advert)) {
+                winners.add(advert);
+                kept.ifPresent(names -> names.add(advert.name()));
                 return true;
             }
-            Doubt doubt = doubt(claim, known.equals(claim) ? null : known, reason);
+            Doubt doubt = doubt(advert, known.equals(advert) ? null : known, reason);
             if (now - doubt.askAt >= 0) {
-                questions.add(new Question(claim, known, doubt));
+                questions.add(new Question(advert, known, doubt));
             }
             return false;
         }
 
         /**
-         * Records that the advertisement {@code claim} is not accepted yet. If it has overwritten the accepted
+         * Records that the advertisement {@code advert} is not accepted yet. If it has overwritten the accepted
          * advertisement {@code known} in gossip, {@link #filter} returns {@code known} in its place.
          */
-        private Doubt doubt(Advertisement claim, @Nullable Advertisement known, String reason) {
-            Doubt doubt = doubts.getOrDefault(claim.boot(), new Doubt(now, now));
-            doubted.put(claim.boot(), doubt);
-            if (known != null && known.boot() == claim.boot()) {
+        private Doubt doubt(Advertisement advert, @Nullable Advertisement known, String reason) {
+            Doubt doubt = doubts.getOrDefault(advert.boot(), new Doubt(now, now));
+            doubted.put(advert.boot(), doubt);
+            if (known != null && known.boot() == advert.boot()) {
                 alive.add(known);
             }
             if (now - doubt.since >= QUIET.toNanos() && !reason.isEmpty()) {
-                rejected.add(new Rejection(claim.name().text(), Rejection.Reason.NODE_KEY, reason));
+                rejected.add(new Rejection(advert.name().text(), Rejection.Reason.NODE_KEY, reason));
             } else if (reason.isEmpty() && now - doubt.since >= RETRY.toNanos()) {
-                waiting.add(claim.name());
+                waiting.add(advert.name());
             }
             return doubt;
         }
 
-        private boolean isSigned(Advertisement claim) {
-            Boolean signed = checked.getOrDefault(claim, signatures.get(claim));
+        private boolean isSigned(Advertisement advert) {
+            Boolean signed = checked.getOrDefault(advert, signatures.get(advert));
             if (signed == null && verifications++ >= MAX_SIGNATURES) {
                 return false;
             }
             boolean valid = signed != null
                     ? signed
-                    : claim.run().identity().filter(Identity::isSigned).isPresent();
-            checked.put(claim, valid);
+                    : advert.run().identity().filter(Identity::isSigned).isPresent();
+            checked.put(advert, valid);
             return valid;
         }
 
-        private boolean isHeard(Advertisement run) {
+        private boolean isHeard(Advertisement advert) {
             if (runs == null) {
                 runs = heard.alive().stream().map(Advertisement::boot).collect(Collectors.toSet());
             }
-            return runs.contains(run.boot());
+            return runs.contains(advert.boot());
         }
 
         /**
@@ -458,7 +458,7 @@ public final class NodeKeyCheck {
                 byAddress = members.peers().stream()
                         .collect(Collectors.toMap(
                                 Advertisement::nodeIp,
-                                peer -> peer,
+                                advert -> advert,
                                 (one, other) -> Collections.min(List.of(one, other), Ownership.BY_SENIORITY)));
             }
             return byAddress.get(nodeIp);

@@ -12,22 +12,22 @@ import java.util.OptionalLong;
  * but still probes the peer ({@link Absent}). Times are nanoseconds of a monotonic clock.
  */
 abstract sealed class PeerRecord {
-    final Advertisement claim;
+    final Advertisement advert;
     final PeerState state;
 
-    private PeerRecord(Advertisement claim, PeerState state) {
-        this.claim = claim;
+    private PeerRecord(Advertisement advert, PeerState state) {
+        this.advert = advert;
         this.state = state;
     }
 
     NodeName name() {
-        return claim.name();
+        return advert.name();
     }
 
     /** This record describes a peer whose agent gossip reports as alive. It needs only the peer's advertisement. */
     static final class Alive extends PeerRecord {
-        Alive(Advertisement claim) {
-            super(claim, PeerState.ALIVE);
+        Alive(Advertisement advert) {
+            super(advert, PeerState.ALIVE);
         }
     }
 
@@ -51,8 +51,8 @@ abstract sealed class PeerRecord {
         /** The peer's host is probed again at this time. */
         long askAt;
 
-        private Unheard(Advertisement claim, PeerState state, long silentSince, long askAt) {
-            super(claim, state);
+        private Unheard(Advertisement advert, PeerState state, long silentSince, long askAt) {
+            super(advert, state);
             this.silentSince = silentSince;
             this.askAt = askAt;
         }
@@ -107,14 +107,14 @@ abstract sealed class PeerRecord {
          */
         private long turn;
 
-        Silent(Advertisement claim, long now) {
-            super(claim, PeerState.SILENT, now, now);
+        Silent(Advertisement advert, long now) {
+            super(advert, PeerState.SILENT, now, now);
             answeredAt = now;
         }
 
         /** Creates the record of a peer that gets its routes back, because it has answered through the tunnel. */
         Silent(Absent before, long now) {
-            super(before.claim, PeerState.SILENT, before.silentSince, now);
+            super(before.advert, PeerState.SILENT, before.silentSince, now);
             silence = Silence.REACHABLE;
             holdSince = before.holdSince;
             wasAbsent = true;
@@ -135,7 +135,7 @@ abstract sealed class PeerRecord {
             turn = nextTurn;
             askedAt = OptionalLong.of(now);
             askAt = now + LivenessTiming.PERIOD.toNanos();
-            return claim;
+            return advert;
         }
 
         /**
@@ -164,7 +164,7 @@ abstract sealed class PeerRecord {
         private boolean urgent;
 
         Absent(Silent before, Absence absence, long until, long now) {
-            super(before.claim, PeerState.ABSENT, before.silentSince, now);
+            super(before.advert, PeerState.ABSENT, before.silentSince, now);
             this.absence = absence;
             this.until = until;
             holdSince = before.holdSince;
@@ -190,7 +190,7 @@ abstract sealed class PeerRecord {
         Advertisement ask(long turn, long now) {
             urgent = false;
             askAt = now + Absence.PERIOD.toNanos();
-            return claim.claiming(hasRouteForQuestion() ? absence.peer().subnets() : List.of(), true);
+            return advert.claiming(hasRouteForQuestion() ? absence.peer().subnets() : List.of(), true);
         }
     }
 }

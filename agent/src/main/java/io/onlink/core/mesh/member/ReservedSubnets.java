@@ -45,9 +45,9 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
     public ReservedSubnets with(List<Advertisement> cachedPeers) {
         Set<Reserved> all = new LinkedHashSet<>(oldestFirst);
         cachedPeers.stream()
-                .filter(peer -> !peer.isEphemeral())
-                .forEach(peer ->
-                        peer.subnets().forEach(subnet -> all.add(new Reserved(peer.name(), peer.nodeIp(), subnet))));
+                .filter(advert -> !advert.isEphemeral())
+                .forEach(advert ->
+                        advert.subnets().forEach(subnet -> all.add(new Reserved(advert.name(), advert.nodeIp(), subnet))));
         return new ReservedSubnets(List.copyOf(all));
     }
 

@@ -39,15 +39,15 @@ public final class PeerIndex {
     public PeerIndex(List<Hop> hops, List<Advertisement> alive) {
         this.hops = hops;
         this.alive = alive;
-        for (Advertisement run : alive) {
-            agents.merge(new Host(run.name(), run.nodeIp()), run, (one, other) -> other.supersedes(one) ? other : one);
+        for (Advertisement advert : alive) {
+            agents.merge(new Host(advert.name(), advert.nodeIp()), advert, (one, other) -> other.supersedes(one) ? other : one);
         }
         for (Hop hop : hops) {
             Peer peer = hop.peer();
             PeerEntry entry =
                     byName.computeIfAbsent(peer.name(), name -> new PeerEntry(new ArrayList<>(1), agentOf(peer)));
             entry.hops().add(hop);
-            entry.agent().ifPresent(run -> byBoot.put(run.boot(), entry));
+            entry.agent().ifPresent(advert -> byBoot.put(advert.boot(), entry));
             peer.subnets().forEach(subnet -> byTunnel.put(subnet.tunnelAddress(), entry));
         }
     }

@@ -208,7 +208,7 @@ public final class EspProtection implements Protection {
         // The address is the node IP, unless the peer has the setting bind.
         return Stream.concat(Stream.ofNullable(peers.get(address)), peers.values().stream())
                 .flatMap(peer -> Stream.ofNullable(peer.agent()))
-                .filter(run -> run.boot() == boot && run.gossipIp().equals(address))
+                .filter(advert -> advert.boot() == boot && advert.gossipIp().equals(address))
                 .findFirst();
     }
 }

@@ -98,19 +98,19 @@ public final class Granting {
                 .filter(Holder::isGroup)
                 .flatMap(group -> hostsOf(group.name()).stream())
                 .forEach(host -> listed.add(List.of(host.name(), host.key())));
-        for (Advertisement claim : mesh.claims()) {
-            String name = claim.name().text();
-            if (claim.isEphemeral() || !claim.grant().namesKey() || listed.contains(List.of(name, claim.key()))) {
+        for (Advertisement advert : mesh.adverts()) {
+            String name = advert.name().text();
+            if (advert.isEphemeral() || !advert.grant().namesKey() || listed.contains(List.of(name, advert.key()))) {
                 continue;
             }
-            Grant grant = signer.verify(claim.grant()).grant();
+            Grant grant = signer.verify(advert.grant()).grant();
             if (grant != null
-                    && grant.excess(name, claim.nodeIp(), claim.subnets(), claim.key())
+                    && grant.excess(name, advert.nodeIp(), advert.subnets(), advert.key())
                             .isEmpty()
-                    && mesh.member(name).flatMap(Holder::key).equals(claim.key())) {
-                List<Prefix> prefixes = new ArrayList<>(claim.subnets());
+                    && mesh.member(name).flatMap(Holder::key).equals(advert.key())) {
+                List<Prefix> prefixes = new ArrayList<>(advert.subnets());
                 grant.subnets().stream().filter(prefix -> !isInOverlay(prefix)).forEach(prefixes::add);
-                list.add(new Holder(name, claim.key(), grant.nodeIps(), prefixes));
+                list.add(new Holder(name, advert.key(), grant.nodeIps(), prefixes));
             }
         }
     }

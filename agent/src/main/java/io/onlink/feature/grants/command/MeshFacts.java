@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param live the members that have routes, this host included, each with the subnets that it owns
  * @param silent the names of the live members whose agents gossip does not hear
  * @param absent the members that have lost their routes, and are expected back
- * @param claims the advertisements of the peers, with their grants; up to five seconds old
+ * @param adverts the advertisements of the peers, with their grants; up to five seconds old
  * @param removals the removals that the agent keeps, beginning with the oldest
  * @param meshKeys the fingerprints of the current mesh keys; none if the mesh has no key
  */
@@ -46,7 +46,7 @@ record MeshFacts(
         List<Holder> live,
         Set<String> silent,
         List<Holder> absent,
-        List<Advertisement> claims,
+        List<Advertisement> adverts,
         List<Removal> removals,
         List<String> meshKeys) {
     /** Returns the facts for the first host of a new mesh, which has no members yet. */
@@ -58,8 +58,8 @@ record MeshFacts(
     static MeshFacts read(ThisHost self, LiveStatus status) throws ExitException {
         Config config = self.config();
         StateDirectory state = StateDirectory.of(config.stateDir());
-        Map<NodeName, Advertisement> claims = new HashMap<>();
-        PeerCacheFile.read(config.stateDir()).forEach(claim -> claims.put(claim.name(), claim));
+        Map<NodeName, Advertisement> adverts = new HashMap<>();
+        PeerCacheFile.read(config.stateDir()).forEach(advert -> adverts.put(advert.name(), advert));
         // A register that has routed to no host yet counts all expected hosts as gone.
  HostRegister register = new HostRegister(ListFile.hosts(state), node -> false, InstantSource.system(), new HostRegister.Listener() {});
  Map<NodeName, KnownNode> expected = new LinkedHashMap<>();
@@ -67,7 +67,7 @@ record MeshFacts(
 List<Holder> live = new ArrayList<>(List.of(self.holder()));
         Set<String> silent = new HashSet<>();
         for (LiveStatus.Host peer : status.peers()) {
-            live.add(live(peer, expected.remove(peer.name()), claims.get(peer.name())));
+            live.add(live(peer, expected.remove(peer.name()), adverts.get(peer.name())));
             if (peer.silent()) {
                 silent.add(peer.name().text());
             }
@@ -79,8 +79,8 @@ List<Holder> live = new ArrayList<>(List.of(self.holder()));
         List<Holder> absent = new ArrayList<>();
         for (KnownNode node : expected.values()) {
             // The files can be five seconds old, so the subnets of a host that has just died may be only in its claim.
-            Advertisement claim = claims.get(node.name());
-            List<Prefix> subnets = reserved.getOrDefault(node.name(), claim == null ? List.of() : claim.subnets());
+            Advertisement advert = adverts.get(node.name());
+            List<Prefix> subnets = reserved.getOrDefault(node.name(), advert == null ? List.of() : advert.subnets());
             absent.add(new Holder(node.name().text(), node.key(), List.of(node.nodeIp()), subnets));
         }
         List<String> meshKeys = config.insecure()
@@ -91,25 +91,25 @@ List<Holder> live = new ArrayList<>(List.of(self.holder()));
                 live,
                 silent,
                 absent,
-                List.copyOf(claims.values()),
+                List.copyOf(adverts.values()),
                 ListFile.removed(state).last(),
                 meshKeys);
     }
 
-    private static Holder live(LiveStatus.Host peer, @Nullable KnownNode node, @Nullable Advertisement claim) {
+    private static Holder live(LiveStatus.Host peer, @Nullable KnownNode node, @Nullable Advertisement advert) {
         List<Ipv4> addresses = new ArrayList<>();
         Optional<NodeKey> key = Optional.empty();
-        if (claim != null) {
-            key = claim.key();
+        if (advert != null) {
+            key = advert.key();
             // The claim can be five seconds old, so its address counts only if the host has not moved since.
             if (peer.behindNat()
-                    || claim.isBehindSharedNat()
-                    || claim.privateIp().equals(peer.nodeIp())) {
-                addresses.add(claim.publicIp());
+                    || advert.isBehindSharedNat()
+                    || advert.privateIp().equals(peer.nodeIp())) {
+                addresses.add(advert.publicIp());
             }
         }
         // Many homes use the same private address, so a host behind shared NAT has only its placeholder.
-        if (!peer.behindNat() && (claim == null || !claim.isBehindSharedNat())) {
+        if (!peer.behindNat() && (advert == null || !advert.isBehindSharedNat())) {
             addresses.add(peer.nodeIp());
         }
         return new Holder(peer.name().text(), node == null ? key : node.key(), addresses, peer.subnets());

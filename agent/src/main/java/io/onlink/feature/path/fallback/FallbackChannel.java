@@ -53,15 +53,15 @@ public final class FallbackChannel implements Fallbacks.Sender {
         if (from == null) {
             return Optional.empty();
         }
-        Advertisement run = from.agent().orElseThrow();
-        Optional<PathMessage> message = MessageCodec.decode(payload, run, boot);
+        Advertisement advert = from.agent().orElseThrow();
+        Optional<PathMessage> message = MessageCodec.decode(payload, advert, boot);
         if (message.orElse(null) instanceof PathMessage.Request request) {
             peers.atTunnel(request.peer())
                     .flatMap(other -> grant(from, other, request, facts, now))
-                    .ifPresent(port -> send(run, new PathMessage.Answer(request.peer(), port), Attempt.REPLY));
+                    .ifPresent(port -> send(advert, new PathMessage.Answer(request.peer(), port), Attempt.REPLY));
             return Optional.empty();
         }
-        return message.map(verified -> new Fallbacks.Received(run, verified));
+        return message.map(verified -> new Fallbacks.Received(advert, verified));
     }
 
     /** A host may ask only for its own address, and both ends must allow relays. */

@@ -160,7 +160,7 @@ public final class Fallbacks {
     private Pairing pairing(PeerEntry peer, long now) {
         Pairing pairing = pairings.computeIfAbsent(peer.name(), name -> new Pairing(now));
         pairing.behindNat = peer.peer().nat().here() && !peer.peer().nat().needsRelay();
-        peer.agent().ifPresent(run -> pairing.heard(run, now));
+        peer.agent().ifPresent(advert -> pairing.heard(advert, now));
         return pairing;
     }
 
@@ -191,9 +191,9 @@ public final class Fallbacks {
     }
 
     private void send(PeerEntry to, PathMessage message, Attempt attempt) {
-        to.agent().ifPresent(run -> {
+        to.agent().ifPresent(advert -> {
             sent++;
-            sender.send(run, message, attempt);
+            sender.send(advert, message, attempt);
         });
     }
 

@@ -43,7 +43,7 @@ final class Pairing {
     private long firstSentAt;
 
     /** The peer's latest run. */
-    private @Nullable Advertisement run;
+    private @Nullable Advertisement advert;
 
     private @Nullable Offer theirs;
     private long theirSequence;
@@ -55,12 +55,12 @@ final class Pairing {
 
     /** A new run of the peer gets this node's offer again. That of its last run holds until then, unless the node key is another one. */
     void heard(Advertisement agent, long now) {
-        if (run == null || run.boot() != agent.boot()) {
-            theirs = run != null && run.key().equals(agent.key()) ? theirs : null;
+        if (advert == null || advert.boot() != agent.boot()) {
+            theirs = advert != null && advert.key().equals(agent.key()) ? theirs : null;
             theirSequence = 0;
             repeat(now);
         }
-        run = agent;
+        advert = agent;
     }
 
     private void repeat(long now) {

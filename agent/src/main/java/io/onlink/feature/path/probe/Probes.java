@@ -167,8 +167,8 @@ public final class Probes {
     }
 
     /** Asks a host for an answer through the tunnel, at its {@link #addresses}. Empty if it has none. */
-    public Optional<CompletableFuture<Boolean>> ask(Advertisement peer, List<Prefix> ofAbsent, long now) {
-        List<Ip> addresses = addresses(peer, ofAbsent);
+    public Optional<CompletableFuture<Boolean>> ask(Advertisement advert, List<Prefix> ofAbsent, long now) {
+        List<Ip> addresses = addresses(advert, ofAbsent);
         return addresses.isEmpty() ? Optional.empty() : Optional.of(hostQuestions.ask(addresses, now));
     }
 
@@ -177,9 +177,9 @@ public final class Probes {
      *
      * @param ofAbsent the host's tunnel addresses if it is absent, and else none
      */
-    public List<Ip> addresses(Advertisement peer, List<Prefix> ofAbsent) {
+    public List<Ip> addresses(Advertisement advert, List<Prefix> ofAbsent) {
         return ofAbsent.isEmpty()
-                ? prober.address(peer.nodeIp(), peer.subnets()).stream().toList()
+                ? prober.address(advert.nodeIp(), advert.subnets()).stream().toList()
                 : subnet.family().among(ofAbsent).stream().map(Prefix::base).toList();
     }
 

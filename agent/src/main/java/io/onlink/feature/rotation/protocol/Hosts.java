@@ -53,16 +53,16 @@ public final class Hosts {
 
     /** Returns whether the peer runs a version that is too old for {@code onlink forget}. */
     boolean cannotForget(NodeName name) {
-        Advertisement claim =
-                register.member(name).map(HostRegister.Entry::claim).orElse(null);
-        return claim != null && !claim.features().contains(Feature.FORGETS);
+        Advertisement advert =
+                register.member(name).map(HostRegister.Entry::advert).orElse(null);
+        return advert != null && !advert.features().contains(Feature.FORGETS);
     }
 
     /** Returns whether the peer's version passes removals and forgotten hosts on to other hosts. */
     boolean passesNews(NodeName name) {
-        Advertisement claim =
-                register.member(name).map(HostRegister.Entry::claim).orElse(null);
-        return claim != null && claim.features().contains(Feature.PASSES_NEWS);
+        Advertisement advert =
+                register.member(name).map(HostRegister.Entry::advert).orElse(null);
+        return advert != null && advert.features().contains(Feature.PASSES_NEWS);
     }
 
     /** Returns the member of the mesh that has this name, even if that member is unreachable. */
@@ -71,12 +71,12 @@ public final class Hosts {
     }
 
     private static Host host(HostRegister.Entry entry) {
-        Advertisement claim = entry.claim();
-        if (claim == null || !entry.heard()) {
-            return new Host(entry.node(), Host.State.SILENT, claim == null ? 0 : claim.boot());
+        Advertisement advert = entry.advert();
+        if (advert == null || !entry.heard()) {
+            return new Host(entry.node(), Host.State.SILENT, advert == null ? 0 : advert.boot());
         }
-        boolean chooses = claim.reservations().wanted().isPresent();
-        return new Host(entry.node(), chooses ? Host.State.CHOOSING : Host.State.ALIVE, claim.boot());
+        boolean chooses = advert.reservations().wanted().isPresent();
+        return new Host(entry.node(), chooses ? Host.State.CHOOSING : Host.State.ALIVE, advert.boot());
     }
 
     /** Returns the peers that this host routes to, and the unreachable hosts that are expected back, sorted by name. */
@@ -91,15 +91,15 @@ public final class Hosts {
     List<Host> refused() {
         Map<NodeName, Host> hosts = new LinkedHashMap<>();
         heard.stream()
-                .filter(run -> find(run.name()).isEmpty() && !run.name().equals(self) && !exclusions.isRemoved(run))
-                .forEach(run -> hosts.put(run.name(), new Host(KnownNode.of(run, 0), Host.State.REFUSED, run.boot())));
+                .filter(advert -> find(advert.name()).isEmpty() && !advert.name().equals(self) && !exclusions.isRemoved(advert))
+                .forEach(advert -> hosts.put(advert.name(), new Host(KnownNode.of(advert, 0), Host.State.REFUSED, advert.boot())));
         return List.copyOf(hosts.values());
     }
 
     /** Returns the hosts that were removed from the mesh, but whose agents still take part in gossip. */
     List<Host> removed() {
         return exclusions.heard().stream()
-                .map(run -> new Host(KnownNode.of(run, 0), Host.State.REMOVED, run.boot()))
+                .map(advert -> new Host(KnownNode.of(advert, 0), Host.State.REMOVED, advert.boot()))
                 .toList();
     }
 }

@@ -33,8 +33,8 @@ public final class Registers {
     public static void pass(HostRegister register, Collection<Advertisement> peers, Set<NodeName> silent) {
         Set<NodeName> names = peers.stream().map(Advertisement::name).collect(Collectors.toSet());
         for (HostRegister.Entry host : register.members()) {
-            if (host.claim() != null && !names.contains(host.node().name())) {
-                lose(register, host.claim(), Departure.Cause.NO_ANSWER);
+            if (host.advert() != null && !names.contains(host.node().name())) {
+                lose(register, host.advert(), Departure.Cause.NO_ANSWER);
             }
         }
         peers.forEach(peer -> register.routed(peer, !silent.contains(peer.name())));
