@@ -63,7 +63,7 @@ import io.onlink.feature.report.SharedAddresses;
 import io.onlink.feature.report.SizeReport;
 import io.onlink.feature.report.StaleSeeds;
 import io.onlink.feature.rotation.Rotations;
-import io.onlink.feature.rotation.protocol.Host;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.feature.rotation.protocol.Self;
 import io.onlink.feature.services.LocalServices;
 import io.onlink.feature.services.Services;

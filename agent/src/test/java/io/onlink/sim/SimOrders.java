@@ -14,7 +14,7 @@ import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.StoredKeys;
 import io.onlink.feature.rotation.protocol.Coordinator;
 import io.onlink.feature.rotation.protocol.Forgettings;
-import io.onlink.feature.rotation.protocol.Host;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.feature.rotation.protocol.Hosts;
 import io.onlink.feature.rotation.protocol.KeyStore;
 import io.onlink.feature.rotation.protocol.Orders;

@@ -13,7 +13,7 @@ import io.onlink.extension.HostParts;
 import io.onlink.extension.Subsystems;
 import io.onlink.feature.grants.GrantFiles;
 import io.onlink.feature.rotation.command.RotationCommands;
-import io.onlink.feature.rotation.protocol.Host;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.feature.rotation.protocol.Self;
 import java.util.List;
 import java.util.function.Supplier;

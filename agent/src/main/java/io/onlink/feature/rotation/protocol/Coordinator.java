@@ -5,6 +5,7 @@ import io.onlink.base.error.Suggestions;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;

@@ -4,6 +4,7 @@ import io.onlink.base.error.Suggestions;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.status.Problem;

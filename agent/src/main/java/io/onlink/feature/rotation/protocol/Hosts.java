@@ -5,6 +5,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.FormerHost;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
 import java.util.Comparator;

@@ -4,6 +4,7 @@ import io.onlink.base.http.Json;
 import io.onlink.base.key.NodeKey;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.proto.v1.Receipt;
 import java.time.Duration;
 import java.time.Instant;

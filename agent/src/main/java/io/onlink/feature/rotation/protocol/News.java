@@ -3,6 +3,7 @@ package io.onlink.feature.rotation.protocol;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.proto.v1.Signed;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.onlink.base.message.Attempt;
 import io.onlink.base.message.Round;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;

@@ -2,6 +2,7 @@ package io.onlink.feature.rotation.protocol;
 
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.FormerHost;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.status.Problem;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;

@@ -10,6 +10,7 @@ import io.onlink.base.key.Purpose;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.StoredKeys;

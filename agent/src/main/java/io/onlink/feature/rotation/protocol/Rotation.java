@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.onlink.base.crypto.KeyBox;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.status.Problem;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Order.Step;

@@ -1,6 +1,7 @@
 package io.onlink.feature.rotation.protocol;
 
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Host;
 import java.util.List;
 import java.util.Map;
 

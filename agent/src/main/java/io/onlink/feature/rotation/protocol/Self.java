@@ -2,6 +2,7 @@ package io.onlink.feature.rotation.protocol;
 
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.feature.grants.Authority;
 import java.util.Optional;
 

@@ -17,6 +17,7 @@ import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.mesh.member.Exclusions;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.MemoryFiles;

@@ -8,6 +8,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.grant.Grants;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.Host;
 import io.onlink.core.mesh.member.Registers;
 import io.onlink.proto.v1.Order;
 import java.nio.charset.StandardCharsets;

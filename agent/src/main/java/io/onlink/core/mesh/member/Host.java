@@ -1,7 +1,6 @@
-package io.onlink.feature.rotation.protocol;
+package io.onlink.core.mesh.member;
 
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.KnownNode;
 import java.util.Optional;
 
 /**
