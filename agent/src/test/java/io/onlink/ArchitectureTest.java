@@ -1,5 +1,9 @@
 package io.onlink;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.implement;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
@@ -14,8 +18,9 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.Architectures;
-import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.Printout;
+import io.onlink.extension.Extension;
+import io.onlink.feature.Features;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,8 +60,28 @@ class ArchitectureTest {
      * The layers are listed from top to bottom, as in docs/internals/architecture.md. A package may use only the
      * packages after it in this list.
      */
-    private static final List<String> LAYERS =
-            List.of("daemon", "cli", "control", "host", "feature", "observe", "core", "linux", "base");
+    private static final List<String> LAYERS = List.of(
+            "daemon", "cli", "control", "host", "feature", "extension", "command", "observe", "core", "linux", "base");
+
+    private static final Path SOURCES = Path.of("src", "main", "java", "io", "onlink");
+    private static final List<String> PURE = List.of(
+            "Authority",
+            "AuthorityKey",
+            "Pem",
+            "Lans",
+            "FreeSubnet",
+            "HeldSubnets",
+            "SubnetAcks",
+            "SubnetChoice",
+            "SubnetPool");
+    private static final List<String> CLIENTS =
+            List.of("AgentClient", "JobClient", "NamesClient", "ServicesClient", "WorkloadClient");
+    private static final Path PAGE = Path.of("..", "docs", "internals", "architecture.md");
+    private static final DescribedPredicate<JavaClass> EXTENSION = implement(Extension.class);
+
+    /** Commands run this code: that of the core's commands, the shared tools, and each feature's folder "command". */
+    private static final DescribedPredicate<JavaClass> COMMAND_CODE =
+            resideInAnyPackage("io.onlink.cli..", "..command..");
 
     @Test
     void packagesUseOnlyPackagesBelowThem() {
@@ -87,7 +112,7 @@ class ArchitectureTest {
 
     @Test
     void architecturePageListsLayersInOrder() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "internals", "architecture.md"));
+        String page = Files.readString(PAGE);
         List<Integer> positions = new ArrayList<>();
         for (String layer : LAYERS) {
             int position = page.indexOf("\n  " + layer + "/");
@@ -106,10 +131,66 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrder("Main", "package-info");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"io.onlink.(*)..", "io.onlink.(*).(*)..", "io.onlink.(**)"})
-    void packagesHaveNoCycles(String packages) {
-        slices().matching(packages).should().beFreeOfCycles().check(MAIN);
+    /** The class that says what a feature adds connects it to its commands and to other features, so it is exempt. */
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching("io.onlink.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(EXTENSION, alwaysTrue())
+                .check(MAIN);
+    }
+
+    /** The commands of all features form a layer above the agent's code, so each of the two has an order of its own. */
+    @Test
+    void foldersHaveNoCycles() {
+        slices().matching("io.onlink.(*).(*)..")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(EXTENSION.or(resideInAPackage("..feature.*.command..")), alwaysTrue())
+                .check(MAIN);
+    }
+
+    @Test
+    void eachFolderOfAFeatureHasOneListedExtension() throws IOException {
+        try (Stream<Path> folders = Files.list(SOURCES.resolve("feature"))) {
+            assertThat(Features.all())
+                    .extracting(feature -> feature.getClass().getPackageName().replace("io.onlink.feature.", ""))
+                    .containsExactlyInAnyOrderElementsOf(folders.filter(Files::isDirectory)
+                            .map(folder -> folder.getFileName().toString())
+                            .toList());
+        }
+    }
+
+    /** The agent faces the network, and most commands run as root. So the agent must run none of the commands' code. */
+    @Test
+    void agentUsesNoCodeOfCommands() {
+        assertThat(MAIN.stream()
+                        .filter(type -> !COMMAND_CODE.test(type) && !EXTENSION.test(type))
+                        .filter(type -> type.getDirectDependenciesFromSelf().stream()
+                                .anyMatch(use -> COMMAND_CODE.test(use.getTargetClass())))
+                        .map(ArchitectureTest::fileOf)
+                        .distinct())
+                .containsExactlyInAnyOrder("CdsWarmup", "Extension", "Main");
+    }
+
+    /** A reader of the tour must need no knowledge of a feature. */
+    @Test
+    void filesOfTheTourNameNoFeature() throws IOException {
+        Pattern concepts = Pattern.compile(
+                "\\bNAT\\b|\\bnat\\b|Nat(?![a-z])|\\bLANs?\\b|\\blans?(?![a-z])|Lans?(?![a-z])|(?<!Atomix|Atomix's )[Ss]ervice"
+                        + "|(?i:relay|encrypt|ipsec|grant|rotat|kubernetes)");
+        List<String> tour = Pattern.compile("(?m)^\\| `((core|linux)/[\\w/]+)` \\|")
+                .matcher(Files.readString(PAGE))
+                .results()
+                .map(row -> row.group(1))
+                .toList();
+
+        assertThat(tour)
+                .hasSize(14)
+                .allSatisfy(file -> assertThat(lines(SOURCES.resolve(file + ".java")))
+                        .as(file)
+                        .noneMatch(concepts.asPredicate()));
     }
 
     /**
@@ -210,28 +291,38 @@ class ArchitectureTest {
                 "feature.guard.rules"
             })
     void pureCodeDoesNoInputOrOutput(String name) {
+        checkPure(resideInAPackage("io.onlink." + name));
+    }
+
+    /** These classes decide for their features, whose folders also have code with input and output. */
+    @Test
+    void pureClassesDoNoInputOrOutput() {
+        assertThat(topLevel().map(JavaClass::getSimpleName)).containsAll(PURE);
+        checkPure(DescribedPredicate.describe("pure", type -> PURE.contains(fileOf(type))));
+    }
+
+    private static void checkPure(DescribedPredicate<JavaClass> which) {
         classes()
-                .that()
-                .resideInAPackage("io.onlink." + name)
+                .that(which)
                 .should()
-                .onlyDependOnClassesThat()
-                .resideInAnyPackage(
-                        "java.lang..",
-                        "java.util..",
-                        "java.time..",
-                        "java.security..",
-                        "java.nio",
-                        "java.nio.charset",
-                        "org.jspecify..",
-                        "..base.inet",
-                        "..base.key",
-                        "..base.message",
-                        "..linux.model",
-                        "..core.mesh..",
-                        "..core.route..",
-                        "..core.status",
-                        "..core.gossip.swim",
-                        "..guard.rules")
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                                "java.lang..",
+                                "java.util..",
+                                "java.time..",
+                                "java.security..",
+                                "java.nio",
+                                "java.nio.charset",
+                                "org.jspecify..",
+                                "..base.inet",
+                                "..base.key",
+                                "..base.message",
+                                "..linux.model",
+                                "..core.mesh..",
+                                "..core.route..",
+                                "..core.status",
+                                "..core.gossip.swim",
+                                "..guard.rules")
+                        .or(DescribedPredicate.describe("a pure class", type -> PURE.contains(fileOf(type)))))
                 .check(MAIN);
     }
 
@@ -250,7 +341,7 @@ class ArchitectureTest {
     @CsvSource({
         "jnr..,              io.onlink.linux..",
         "io.atomix..,        io.onlink.core.gossip",
-        "io.onlink.proto..,  io.onlink.[core.gossip|feature.rotation.protocol|feature.path.fallback]..",
+        "io.onlink.proto..,  io.onlink.[core.gossip|feature.rotation.protocol|feature.path.fallback|feature.report]..",
         "org.bouncycastle.., io.onlink.[base.crypto|base.key|feature.encryption.ipsec]",
         "io.micrometer..,    io.onlink.observe.metrics",
         "io.prometheus..,    io.onlink.observe.metrics",
@@ -395,8 +486,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheClientKnowsTheAgentsPages() throws IOException {
-        assertThat(sourcesWith("cli", "/v1/|\"/(livez|readyz|metrics)")).containsExactly("AgentClient");
+    void onlyTheClientsKnowTheAgentsPages() throws IOException {
+        assertThat(sourcesWith("(^cli|(^|.*/)command)/.*", "/v1/|\"/(livez|readyz|metrics)"))
+                .containsExactlyElementsOf(CLIENTS);
+        assertThat(users(target -> fileOf(target.getOwner()).equals("AgentClient")
+                        && target.getName().matches("value.*|job|page|parse|post.*|tryGet")))
+                .containsExactlyElementsOf(CLIENTS);
         assertThat(users(target -> fileOf(target.getOwner()).equals("ControlClient")))
                 .containsExactly("AgentClient", "CdsWarmup", "ControlClient");
     }
@@ -419,11 +514,12 @@ class ArchitectureTest {
                         "Service",
                         "Ufw")
                 .doesNotContainAnyElementsOf(
-                        users(target -> target.getFullName().startsWith("io.onlink.cli.client."))
+                        users(target -> target.getFullName().startsWith("io.onlink.command.client.")
+                                        || CLIENTS.contains(fileOf(target.getOwner())))
                                 .toList());
         assertThat(users(target -> target.getFullName().matches("java\\.lang\\.(ProcessBuilder\\.|Runtime\\.exec).*")))
                 .containsExactly("Programs");
-        assertThat(sourcesWith("", "\\(\\s*\"(/\\w+/)*((ba|da)?sh|rm|install)\","))
+        assertThat(sourcesWith(".*", "\\(\\s*\"(/\\w+/)*((ba|da)?sh|rm|install)\","))
                 .containsExactly("Programs", "Undo");
     }
 
@@ -436,16 +532,19 @@ class ArchitectureTest {
         assertThat(MAIN.get(Printout.class).getMethod("text").getAccessesToSelf())
                 .extracting(access -> access.getOrigin().getName())
                 .containsOnly("coloured");
-        assertThat(MAIN.get(AgentClient.class).getMethods())
+        assertThat(topLevel()
+                        .filter(type -> CLIENTS.contains(fileOf(type)))
+                        .flatMap(type -> type.getMethods().stream()))
                 .filteredOn(method -> method.getModifiers().contains(JavaModifier.PUBLIC)
                         && method.getReturnType().getName().contains("java.lang.String"))
                 .extracting(JavaCodeUnit::getName)
-                .containsOnly("names", "objectionToRequire", "settingsOfMembers");
+                .containsOnly("names", "objectionToRequire", "settingsOfMembers", "toString");
     }
 
-    private static List<String> sourcesWith(String folder, String pattern) throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/onlink", folder))) {
+    private static List<String> sourcesWith(String paths, String pattern) throws IOException {
+        try (Stream<Path> files = Files.walk(SOURCES)) {
             return files.filter(Files::isRegularFile)
+                    .filter(file -> SOURCES.relativize(file).toString().matches(paths))
                     .filter(file -> Pattern.compile(pattern)
                             .matcher(String.join("\n", lines(file)))
                             .find())

@@ -31,25 +31,20 @@ import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.feature.Features;
-import io.onlink.feature.grants.command.AuthorityCommand;
-import io.onlink.feature.grants.command.ThisHost;
-import io.onlink.feature.grants.command.token.TokenSetup;
 import io.onlink.feature.grants.command.token.Tokens;
-import io.onlink.feature.rotation.command.KeyCommands;
-import io.onlink.feature.services.command.DrainCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /** This table defines the commands of the core, with their options and help texts, and adds those of the features. */
 final class CommandTable {
- /** The help lists the commands in this order. */
- private static final List<String> ORDER = List.of(("keygen agent doctor init invite join status members ping explain monitoring network set reset forget"
-   + " leave paths history services ip address config report unset drain token key remove authority"
-   + " renumber rekey cleanup names bridge hide-links containers kubernetes").split(" "));
-
+    /** The help lists the commands in this order. */
+    private static final List<String> ORDER = List.of(
+            ("keygen agent doctor init invite join status members ping explain monitoring network set reset forget"
+                            + " leave paths history services ip address config report unset drain token key remove authority"
+                            + " renumber rekey cleanup names bridge hide-links containers kubernetes")
+                    .split(" "));
 
     private static final List<Option> INVITE = with(
             PLACE,
@@ -114,9 +109,6 @@ final class CommandTable {
             Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.BRIDGE, "Default: the same as on the host that invites."));
-
-
-
 
     private CommandTable() {}
 
@@ -208,7 +200,8 @@ final class CommandTable {
                         Ends with exit status 1 if the peer answers no probe. The probes are small; the MTU is the one that the agent has measured.
                         $ onlink ping b
                         $ onlink ping -c 1 10.42.2.1"""),
-                new Command("explain", Command.SEE, with(PAGE, Options.ADDRESS, Options.FROM), AgentCommands::explain, """
+                new Command(
+                        "explain", Command.SEE, with(PAGE, Options.ADDRESS, Options.FROM), AgentCommands::explain, """
                         Show how packets get to an address, or why there is no route.
                         With --from, name the access rule of this host that decides about a connection.
                         $ onlink explain b
@@ -244,7 +237,8 @@ final class CommandTable {
                 new Command("leave", Command.TAKE_OUT, PLACE, AgentCommands::leave, """
                         Leave the mesh: notify all peers, remove this host's Onlink routes and stop the agent.
                         $ onlink leave"""),
-                new Command("paths", Command.DETAILS, with(PAGE, Options.PEER, Options.EVERY), AgentCommands::paths, """
+                new Command(
+                        "paths", Command.DETAILS, with(PAGE, Options.PEER, Options.EVERY), AgentCommands::paths, """
                         Show round trip, loss and MTU of the path to each peer.
                         $ onlink paths
                         $ onlink paths b
@@ -283,9 +277,9 @@ final class CommandTable {
                         Remove what a stopped agent left on this host.
                         $ onlink leave; onlink cleanup"""));
         List<Command> all = new ArrayList<>(commands);
- Features.all().forEach(feature -> all.addAll(feature.commands()));
- all.sort(Comparator.comparing(command -> ORDER.indexOf(command.name())));
- return new Command("onlink", "", all, """
+        Features.all().forEach(feature -> all.addAll(feature.commands()));
+        all.sort(Comparator.comparing(command -> ORDER.indexOf(command.name())));
+        return new Command("onlink", "", all, """
                 Connects this host to an IPIP mesh: keeps routes to the subnets of all other nodes.
                 'onlink help' lists the common commands, and 'onlink help --all' lists all.
                 $ (umask 077; onlink keygen > /etc/onlink/key)          # once; copy the file to each host
@@ -311,6 +305,4 @@ final class CommandTable {
         } while (status == OnlinkCommand.RELOAD);
         return status;
     }
-
-
 }

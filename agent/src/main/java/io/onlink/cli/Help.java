@@ -21,7 +21,6 @@ final class Help {
     /** A usage line with more options than these says only {@code [OPTIONS]}. */
     private static final int MAX_IN_USAGE = 6;
 
-
     /** The groups of commands that only the full help lists. */
     private static final List<String> ONLY_WITH_ALL = List.of(Command.DETAILS, Command.RARE, Command.FOR_UNITS);
 

@@ -13,31 +13,18 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Job;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
 import io.onlink.extension.PageText;
 import io.onlink.extension.Subsystems;
 import io.onlink.feature.Features;
-import io.onlink.feature.access.AccessPage;
-import io.onlink.feature.encryption.Encryption;
-import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.hostcheck.HostChecks;
-import io.onlink.feature.names.HostNames;
-import io.onlink.feature.names.NameService;
 import io.onlink.feature.nat.PublicAddress;
-import io.onlink.feature.path.PathSubsystem;
-import io.onlink.feature.path.PingPage;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SeedReport;
-import io.onlink.feature.rotation.KeysApi;
-import io.onlink.feature.rotation.Rotations;
-import io.onlink.feature.services.Services;
-import io.onlink.feature.services.ServicesPage;
-import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.WorkloadPage;
 import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.HostSetup;
@@ -173,9 +160,10 @@ public final class ControlApi implements AutoCloseable {
                         paths("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
                         paths("/v1/paths.tty", status -> Response.lines(200, StatusTable.paths(status))),
                         paths("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
-                        
                         MeshApi.endpoints(() -> subsystems.find(MeshApi.class)),
-                        Features.all().stream().flatMap(feature -> feature.pages(config, subsystems, () -> status(false)).stream()).toList())
+                        Features.all().stream()
+                                .flatMap(feature -> feature.pages(config, subsystems, () -> status(false)).stream())
+                                .toList())
                 .flatMap(List::stream)
                 .toList();
         this.server = new HttpServer(all);
@@ -292,7 +280,8 @@ public final class ControlApi implements AutoCloseable {
         Map<Ipv4, GuardCounts.Traffic> all = new HashMap<>(
                 subsystems.find(PacketGuard.class).map(PacketGuard::traffic).orElse(Map.of()));
         subsystems
-                .find(PacketGuard.Shortcut.class).ifPresent(fast -> fast.traffic()
+                .find(PacketGuard.Shortcut.class)
+                .ifPresent(fast -> fast.traffic()
                         .forEach((peer, more) -> all.computeIfPresent(peer, (key, normal) -> normal.plus(more))));
         return all;
     }
@@ -306,8 +295,6 @@ public final class ControlApi implements AutoCloseable {
                         Explanation.kernel(config.tunnel()))
                 .response(address, json);
     }
-
-
 
     private Map<Ipv4, Ipv4> publicIps() {
         return subsystems
@@ -339,9 +326,6 @@ public final class ControlApi implements AutoCloseable {
                                         + Problem.printable(line.value()) + "\n")
                                 .collect(Collectors.joining()));
     }
-
-
-
 
     /**
      * Opens the control socket, and the port if it is free. Checks both regularly from then on.

@@ -65,7 +65,6 @@ record Explanation(
                 : status.peer(name).map(PeerStatus::address);
     }
 
-
     private Map<String, Object> facts(Ip address, boolean json) {
         Map<String, Object> facts = Json.object("address", address);
         for (PeerStatus peer : status.peers()) {

@@ -46,7 +46,6 @@ public final class InvitationPage {
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
     }
 
-
     /** The settings that an invitation passes on, without seeds and files. */
     public static List<String> shared(Config config) {
         List<String> lines = new ArrayList<>();

@@ -1,10 +1,6 @@
 package io.onlink.control;
 
-import io.onlink.base.error.Suggestions;
-import io.onlink.base.http.Response;
-import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.NodeStatus.Line;
@@ -13,7 +9,6 @@ import io.onlink.core.status.PathStatus;
 import io.onlink.core.status.PathVerdict;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
-import io.onlink.core.status.Report;
 import io.onlink.extension.PageText;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The plain texts of {@code onlink status} and {@code onlink paths}. Scripts read them: no line may change its label or go. */
@@ -63,9 +56,6 @@ public final class StatusPage {
     static String notReady(NodeStatus status) {
         return "not ready\n" + PageText.aligned(facts(status).stream().filter(line -> !PRIVATE.contains(line.label())));
     }
-
-
-
 
     static String count(long count, String thing) {
         return count + " " + thing + (count == 1 ? "" : "s");
@@ -203,8 +193,6 @@ public final class StatusPage {
         pairs(status).forEach(text -> lines.add("encrypt " + text));
         return String.join("\n", lines) + "\n";
     }
-
-
 
     /** What {@code onlink init} and {@code onlink join} say when the agent is ready. */
     static String joined(NodeStatus status) {

@@ -29,12 +29,8 @@ import io.onlink.core.loop.EventQueue;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
-import io.onlink.core.mesh.Peer;
-import io.onlink.core.mesh.Stored;
-import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.PathFacts;
-import io.onlink.core.state.ListFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.state.StateDirectory;
@@ -44,31 +40,14 @@ import io.onlink.extension.Extension;
 import io.onlink.extension.Subsystem;
 import io.onlink.extension.Subsystems;
 import io.onlink.feature.Features;
-import io.onlink.feature.boot.AccessGap;
-import io.onlink.feature.grants.GrantAdvice;
-import io.onlink.feature.grants.GrantReport;
 import io.onlink.feature.grants.TokenReport;
-import io.onlink.feature.kubernetes.Cluster;
-import io.onlink.feature.names.HostNames;
-import io.onlink.feature.names.HostsFile;
-import io.onlink.feature.names.NameService;
-import io.onlink.feature.nat.NatHosts;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.report.AddressReport;
 import io.onlink.feature.report.DiskReport;
 import io.onlink.feature.report.LoopStatus;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SettingsReport;
-import io.onlink.feature.report.SharedAddresses;
-import io.onlink.feature.report.SizeReport;
-import io.onlink.feature.report.StaleSeeds;
-import io.onlink.feature.rotation.Rotations;
-import io.onlink.core.mesh.member.Host;
-import io.onlink.feature.rotation.protocol.Self;
-import io.onlink.feature.services.LocalServices;
-import io.onlink.feature.services.Services;
 import io.onlink.feature.subnet.SubnetAnswers;
-import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.HiddenServers;
 import io.onlink.host.preflight.NodeIpWatch;
@@ -104,7 +83,7 @@ public final class Daemon {
     private final Config given;
     private final Version version;
     private final Platform platform;
- private final List<Extension> features;
+    private final List<Extension> features;
 
     /** This field is true if the user has run {@code onlink renumber}, so the agent must choose a new subnet. */
     private final boolean renumber;
@@ -126,7 +105,6 @@ public final class Daemon {
      */
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
 
-
     /** This record bundles the objects that all phases of the agent's startup share. */
     public record Shared(
             Resources resources,
@@ -141,8 +119,7 @@ public final class Daemon {
      * This record has the objects that exist once this host's tunnel is up, before the host joins the mesh.
      * {@code isNew} is true if no earlier run of the agent has left cached peers or routes.
      */
-    private record Prepared(
-            Node node, Carriers carriers, TrafficMetrics traffic, boolean isNew) {}
+    private record Prepared(Node node, Carriers carriers, TrafficMetrics traffic, boolean isNew) {}
 
     /**
      * This record has the objects that exist once this host has joined the mesh: the loop that reconciles the routes
@@ -151,7 +128,7 @@ public final class Daemon {
     record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
 
     public Daemon(Config config, Version version, Platform platform, List<Extension> features, boolean renumber) {
- this.features = features;
+        this.features = features;
         this.given = config;
         this.version = version;
         this.platform = platform;
@@ -181,7 +158,7 @@ public final class Daemon {
     private Daemon nextRun() {
         Daemon next = new Daemon(given, version, platform, features, control.reason() == End.RENUMBER);
         next.foundAddress.set(foundAddress.get());
-        
+
         return next;
     }
 
@@ -198,16 +175,21 @@ public final class Daemon {
             subsystems.add(new LoopStatus(
                     given.nodeName(), given.tunnel(), given.autoSubnet().isPresent(), history));
             subsystems.add(new SettingsReport(given));
-            for (Extension feature : features) { feature.awaitStart(given); }
+            for (Extension feature : features) {
+                feature.awaitStart(given);
+            }
             Startup loaded = Startup.load(given, platform, shared);
             control.addresses(loaded.links().nodeIp(), List.of());
             metrics.add(passMetrics);
             subsystems.add(new AddressReport(loaded.links(), history));
             subsystems.add(new DiskReport(loaded.memory().directory()));
             ControlApi api = resources.add(new ControlApi(given, control, subsystems, watchdog, metrics, history));
-            AgentParts parts = new AgentParts(given, subsystems, events, history, shared.restart(), watchdog::passed, api::status, api::isReady);
- for (Extension feature : features) { feature.open(parts); }
-api.open();
+            AgentParts parts = new AgentParts(
+                    given, subsystems, events, history, shared.restart(), watchdog::passed, api::status, api::isReady);
+            for (Extension feature : features) {
+                feature.open(parts);
+            }
+            api.open();
             // Resources close in reverse order, so the state files are flushed before the control socket closes. The
             // CLI takes the closing of that socket to mean that the agent has ended.
             resources.add(loaded.memory().directory()::flush);
@@ -215,7 +197,9 @@ api.open();
             subsystems.add(new HiddenServers(given, loaded.linux(), Path.of("/"), history));
             EventRouter router =
                     new EventRouter(events, new ConvergenceTimer(metrics::converged), attribution, loaded.keyProofs());
-            Optional<Startup> withSubnets = new SearchRun(loaded, shared, version, router, (sockets, driver) -> start(loaded, parts, sockets, driver)).chooseSubnet(renumber);
+            Optional<Startup> withSubnets = new SearchRun(
+                            loaded, shared, version, router, (sockets, driver) -> start(loaded, parts, sockets, driver))
+                    .chooseSubnet(renumber);
             if (withSubnets.isEmpty()) {
                 return control.reason().startsAgain()
                         ? 0
@@ -260,10 +244,13 @@ api.open();
         });
         TrafficMetrics traffic = new TrafficMetrics(given.tunnel(), ProcFiles::counters);
         metrics.add(traffic);
-        for (Extension feature : features) { platform.prepare(feature, parts, startup.parts()); }
- Carriers carriers = subsystems.find(Carriers.class).orElse(Carriers.PLAIN);
- Node node = startup.node(version.version(), subnets, traffic.watching(startup.kernel()), carriers, subsystems.protections());
-startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
+        for (Extension feature : features) {
+            platform.prepare(feature, parts, startup.parts());
+        }
+        Carriers carriers = subsystems.find(Carriers.class).orElse(Carriers.PLAIN);
+        Node node = startup.node(
+                version.version(), subnets, traffic.watching(startup.kernel()), carriers, subsystems.protections());
+        startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
         Dump dump = startup.kernel().dump();
         node.observe(dump, this::offers);
         startup.host().rememberCard(startup.memory().facts(), dump, startup.links());
@@ -273,21 +260,25 @@ startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.link
                             + " signature; sign one with fewer prefixes, or without --node-key");
         }
         subsystems.all().forEach(subsystem -> subsystem.begin(node.self()));
- node.observe(dump, this::offers);
- return new Prepared(node, carriers, traffic,
+        node.observe(dump, this::offers);
+        return new Prepared(
+                node,
+                carriers,
+                traffic,
                 node.gossipSettings().remembered().isEmpty()
                         && dump.table().routes().isEmpty());
     }
 
-
     private Attachment offers(Attachment ofLinks) {
-   Attachment all = ofLinks;
-   for (Subsystem subsystem : subsystems.all()) { all = subsystem.offer(all); }
-   return all;
- }
+        Attachment all = ofLinks;
+        for (Subsystem subsystem : subsystems.all()) {
+            all = subsystem.offer(all);
+        }
+        return all;
+    }
 
- /**
- * Joins the mesh: feeds gossip events and kernel notifications into the loop that reconciles the routes, and starts
+    /**
+     * Joins the mesh: feeds gossip events and kernel notifications into the loop that reconciles the routes, and starts
      * the components that run beside that loop, such as key rotation, DNS and status reports.
      */
     private Joined join(Startup startup, Prepared host, AgentParts parts, EventRouter router)
@@ -301,20 +292,29 @@ startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.link
 
         Advertisement self = host.node.self();
         features.forEach(feature -> feature.join(parts, startup.parts(), self, driver));
- subsystems.add(meshApi(startup, parts, sockets, driver));
+        subsystems.add(meshApi(startup, parts, sockets, driver));
 
- Optional<PathSubsystem> paths = subsystems.find(PathSubsystem.class);
- SignOfLife hosts = Node.signOfLife(sockets, driver, paths.isPresent() ? paths.get() : TunnelQuestions.NONE);
- boolean newMesh = startup.memory().startsNewMesh(startup.keys().keyring());
- AgentContext context = new AgentContext(host.node.reconciler(), driver, events, System::nanoTime,
-   advert -> hosts.ask(advert, answer -> events.answered(advert.name(), advert.boot(), answer)),
-   observers(startup, host, sockets, monitor, router.convergence()),
-   host.node.memory(startup.register(), startup.exclusions(), startup.keyProofs(), peerCache::keep),
-   new AgentContext.Additions(paths.isPresent() ? paths.get()::table : () -> PathFacts.NONE, paths.isPresent() ? paths.get() : PathFacts.NONE, this::offers,
-     new SubnetAnswers(startup.register(), driver, newMesh, System.nanoTime()),
-     startup.autoSubnet().isPresent() ? "run 'onlink renumber' to choose another one" : "choose another --subnet"));
- Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
-addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
+        Optional<PathSubsystem> paths = subsystems.find(PathSubsystem.class);
+        SignOfLife hosts = Node.signOfLife(sockets, driver, paths.isPresent() ? paths.get() : TunnelQuestions.NONE);
+        boolean newMesh = startup.memory().startsNewMesh(startup.keys().keyring());
+        AgentContext context = new AgentContext(
+                host.node.reconciler(),
+                driver,
+                events,
+                System::nanoTime,
+                advert -> hosts.ask(advert, answer -> events.answered(advert.name(), advert.boot(), answer)),
+                observers(startup, host, sockets, monitor, router.convergence()),
+                host.node.memory(startup.register(), startup.exclusions(), startup.keyProofs(), peerCache::keep),
+                new AgentContext.Additions(
+                        paths.isPresent() ? paths.get()::table : () -> PathFacts.NONE,
+                        paths.isPresent() ? paths.get() : PathFacts.NONE,
+                        this::offers,
+                        new SubnetAnswers(startup.register(), driver, newMesh, System.nanoTime()),
+                        startup.autoSubnet().isPresent()
+                                ? "run 'onlink renumber' to choose another one"
+                                : "choose another --subnet"));
+        Joined mesh = new Joined(host.node.agent(context), driver, peerCache);
+        addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
 
         start(startup, parts, sockets, driver);
         startup.memory().started(self.nodeIp(), startup.nodeKey().key());
@@ -329,25 +329,32 @@ addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
         return mesh;
     }
 
-
     private MeshApi meshApi(Startup startup, AgentParts parts, GossipSockets sockets, GossipDriver driver) {
-   TokenReport tokens = subsystems.get(TokenReport.class);
-   return new MeshApi(parts.status(), () -> sockets.counters().unknownKeys().keySet(), subsystems.get(Roster.class),
-     () -> tokens.addTo(MeshWide.of(given, startup.keys().keyring(), startup.grants().authority())), driver.delivery()::send);
- }
+        TokenReport tokens = subsystems.get(TokenReport.class);
+        return new MeshApi(
+                parts.status(),
+                () -> sockets.counters().unknownKeys().keySet(),
+                subsystems.get(Roster.class),
+                () -> tokens.addTo(MeshWide.of(
+                        given, startup.keys().keyring(), startup.grants().authority())),
+                driver.delivery()::send);
+    }
 
- /** Starts gossip first, and then the subsystems, which send their messages through gossip. */
- private void start(Startup startup, AgentParts parts, GossipSockets sockets, GossipDriver driver) throws KernelException, MembershipException {
-   startup.keepSeedsReachable(driver::seeds);
-   features.forEach(feature -> feature.connect(parts, sockets, driver));
-   driver.start();
-   startup.keys().supply(sockets);
-   Messenger messenger = new Messenger(sockets, driver);
-   for (Subsystem subsystem : subsystems.all()) { subsystem.start(messenger, driver); }
- }
+    /** Starts gossip first, and then the subsystems, which send their messages through gossip. */
+    private void start(Startup startup, AgentParts parts, GossipSockets sockets, GossipDriver driver)
+            throws KernelException, MembershipException {
+        startup.keepSeedsReachable(driver::seeds);
+        features.forEach(feature -> feature.connect(parts, sockets, driver));
+        driver.start();
+        startup.keys().supply(sockets);
+        Messenger messenger = new Messenger(sockets, driver);
+        for (Subsystem subsystem : subsystems.all()) {
+            subsystem.start(messenger, driver);
+        }
+    }
 
- /**
- * Returns a callback that passes the report of each route reconciliation to the metrics, the event history and the
+    /**
+     * Returns a callback that passes the report of each route reconciliation to the metrics, the event history and the
      * subsystems (the agent's features).
      */
     private Consumer<PassReport> observers(
@@ -393,8 +400,6 @@ addMetrics(startup, self, sockets, driver, monitor, mesh.agent);
             to.set(Metric.INPUT_FAULTS, InputFaults.counts());
         });
     }
-
-
 
     /**
      * Returns a callback that checks this host's underlay address (node IP) after each route reconciliation, and ends

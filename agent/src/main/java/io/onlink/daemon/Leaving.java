@@ -7,8 +7,6 @@ import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.extension.Subsystems;
-import io.onlink.feature.fastpath.FastPath;
-import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.workload.Workloads;
 import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.Kernel;
@@ -48,7 +46,7 @@ final class Leaving {
         startup.state().surrender();
         mesh.membership().leave();
         subsystems.all().forEach(Subsystem::beforeLeave);
-Response response = withdraw(reconciler);
+        Response response = withdraw(reconciler);
         subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
         if (!untold) {
             return response;

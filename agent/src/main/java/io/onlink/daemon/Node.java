@@ -12,7 +12,6 @@ import io.onlink.core.liveness.SignOfLife;
 import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.AgentContext;
-import io.onlink.core.loop.EventQueue;
 import io.onlink.core.loop.NodeSettings;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
@@ -20,7 +19,6 @@ import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
-import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.member.Exclusions;
@@ -38,7 +36,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -120,10 +117,9 @@ public final class Node {
     }
 
     /** Completes the first advertisement, so that a restart does not withdraw its offers for a moment. */
- void observe(Dump dump, UnaryOperator<Attachment> offers) {
- self = self.attached(offers.apply(settings.attachment(dump)));
+    void observe(Dump dump, UnaryOperator<Attachment> offers) {
+        self = self.attached(offers.apply(settings.attachment(dump)));
     }
-
 
     /** The first advertisement of this run. */
     public Advertisement self() {
@@ -152,13 +148,19 @@ public final class Node {
         return hosts;
     }
 
-
     /** Returns what the loop remembers of earlier runs, and where it stores that for the next one. */
- public AgentContext.Memory memory(HostRegister register, Exclusions exclusions, KeyProofs proofs, Consumer<List<Advertisement>> peerStore) {
-   return new AgentContext.Memory(register, exclusions, proofs, cachedPeers, peerStore, advert -> state.keep(advert.generation(), advert.seniority(), advert.subnets()));
- }
+    public AgentContext.Memory memory(
+            HostRegister register, Exclusions exclusions, KeyProofs proofs, Consumer<List<Advertisement>> peerStore) {
+        return new AgentContext.Memory(
+                register,
+                exclusions,
+                proofs,
+                cachedPeers,
+                peerStore,
+                advert -> state.keep(advert.generation(), advert.seniority(), advert.subnets()));
+    }
 
- /** The loop. */
+    /** The loop. */
     public Agent agent(AgentContext context) {
         return new Agent(settings, self, context, random);
     }

@@ -2,49 +2,18 @@ package io.onlink.daemon;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
-import io.onlink.base.key.WireGuardKeyPair;
-import io.onlink.core.liveness.TunnelQuestions;
-import io.onlink.core.route.Protection;
-import io.onlink.core.route.plan.Carriers;
-import io.onlink.core.route.plan.PathFacts;
-import io.onlink.core.route.plan.ProbeResults;
-import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.extension.AgentParts;
 import io.onlink.extension.Extension;
 import io.onlink.extension.HostParts;
-import io.onlink.extension.Subsystems;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
-import io.onlink.feature.access.AccessControl;
-import io.onlink.feature.boot.BootSettings;
-import io.onlink.feature.boot.EarlyWorkloads;
-import io.onlink.feature.carrier.CarrierReport;
-import io.onlink.feature.carrier.UdpModule;
-import io.onlink.feature.encryption.Encryption;
-import io.onlink.feature.fastpath.FastPath;
-import io.onlink.feature.guard.PacketGuard;
-import io.onlink.feature.hostcheck.HostChecks;
-import io.onlink.feature.hostcheck.HostWatch;
-import io.onlink.feature.hostcheck.NeighbourCheck;
-import io.onlink.feature.hostcheck.OldRoutes;
-import io.onlink.feature.lan.LanReport;
-import io.onlink.feature.path.PathSettings;
-import io.onlink.feature.path.PathSubsystem;
-import io.onlink.feature.path.Relaying;
-import io.onlink.feature.services.Services;
-import io.onlink.feature.workload.Workloads;
 import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import io.onlink.observe.history.History;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The parts of an agent that touch the host. The agents that prepare the class archive replace them. */
 public interface Platform {
@@ -70,7 +39,8 @@ public interface Platform {
     }
 
     /** Lets a feature add the parts that need this host's subnets, and that change the host. */
- default void prepare(Extension feature, AgentParts agent, HostParts host) throws ExitException, KernelException, IOException {
-   feature.prepare(agent, host);
- }
+    default void prepare(Extension feature, AgentParts agent, HostParts host)
+            throws ExitException, KernelException, IOException {
+        feature.prepare(agent, host);
+    }
 }

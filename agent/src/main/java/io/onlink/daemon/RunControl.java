@@ -18,7 +18,6 @@ import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.extension.Subsystem;
 import io.onlink.extension.Subsystems;
-import io.onlink.feature.services.LocalServices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -148,7 +147,7 @@ public final class RunControl implements ControlApi.Agent {
     }
 
     /** Ends without removing routes, so that traffic goes on. Returns the exit status. */
-    int stopped(Daemon.Joined mesh, Subsystems subsystems,  NodeStateFile state) throws InterruptedException {
+    int stopped(Daemon.Joined mesh, Subsystems subsystems, NodeStateFile state) throws InterruptedException {
         End reason = reason();
         if (reason == End.RENUMBER) {
             state.surrender();
@@ -175,12 +174,14 @@ public final class RunControl implements ControlApi.Agent {
     /** The kernel answers until the power is off, so peers would keep this host as the gateway after its services have ended. */
     private static void handOver(Agent agent, Subsystems subsystems) throws InterruptedException {
         boolean changed = agent.say((offered, view, late) -> {
-   Attachment rest = offered;
-   for (Subsystem subsystem : subsystems.all()) { rest = subsystem.shutDown(rest, view, late); }
-   return rest;
- });
- if (changed) {
-Thread.sleep(LAST_ROUNDS.toMillis());
+            Attachment rest = offered;
+            for (Subsystem subsystem : subsystems.all()) {
+                rest = subsystem.shutDown(rest, view, late);
+            }
+            return rest;
+        });
+        if (changed) {
+            Thread.sleep(LAST_ROUNDS.toMillis());
         }
     }
 

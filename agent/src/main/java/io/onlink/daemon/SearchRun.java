@@ -32,12 +32,12 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
     private static final Logger LOG = LoggerFactory.getLogger(SearchRun.class);
 
     /** A starter starts one run of gossip, with the features that use it. */
- interface Starter {
- void start(GossipSockets sockets, GossipDriver driver) throws KernelException, MembershipException;
- }
+    interface Starter {
+        void start(GossipSockets sockets, GossipDriver driver) throws KernelException, MembershipException;
+    }
 
- /**
- * Chooses a subnet if necessary. Returns the startup data with this host's subnets, or nothing if the agent has to
+    /**
+     * Chooses a subnet if necessary. Returns the startup data with this host's subnets, or nothing if the agent has to
      * stop or restart first.
      *
      * @param renumber whether to choose anew even if the tunnel already has a subnet
@@ -76,7 +76,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
                 events.pathsChanged();
                 return valid;
             });
-            starter.start( sockets, driver);
+            starter.start(sockets, driver);
             chosen = search.run(events, this::duringSearch);
             if (chosen.isEmpty() || followsSeed()) {
                 driver.leave();

@@ -39,7 +39,6 @@ import io.onlink.extension.original.OriginalState;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.grants.GrantFiles;
-import io.onlink.feature.kubernetes.ServiceAccount;
 import io.onlink.feature.lan.Lans;
 import io.onlink.feature.nat.PublicAddress;
 import io.onlink.feature.path.PathSettings;
@@ -301,10 +300,23 @@ public record Startup(
                 .collect(Collectors.toSet()));
     }
 
-    HostParts parts() { return new HostParts(links, linux, kernel, original, memory.directory(), memory.facts(), nodeKey, keyProofs, exclusions, register); }
+    HostParts parts() {
+        return new HostParts(
+                links,
+                linux,
+                kernel,
+                original,
+                memory.directory(),
+                memory.facts(),
+                nodeKey,
+                keyProofs,
+                exclusions,
+                register);
+    }
 
- ClaimPolicy rules() {
-        return new ClaimPolicy(config.overlay(), config.minPrefixLength(), grants.authority(), Lans.accepting(config.acceptLans()));
+    ClaimPolicy rules() {
+        return new ClaimPolicy(
+                config.overlay(), config.minPrefixLength(), grants.authority(), Lans.accepting(config.acceptLans()));
     }
 
     /**
@@ -340,13 +352,13 @@ public record Startup(
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),
-                
                 publicAddress.site(),
                 Optional.of(nodeKey));
         return new Node(
                 settings,
                 through,
-                carriers, protections,
+                carriers,
+                protections,
                 state,
                 PeerCacheFile.read(config.stateDir()),
                 new SecureRandom());

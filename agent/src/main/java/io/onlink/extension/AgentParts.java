@@ -8,7 +8,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-
 /**
  * Each feature of a running agent can use these parts.
  *
@@ -17,8 +16,17 @@ import java.util.function.Supplier;
  * @param status gives the status as {@code onlink status} shows it, on any thread
  * @param ready answers as {@code /readyz?strict} does, on any thread
  */
-public record AgentParts(Config config, Subsystems subsystems, EventQueue events, History history, Runnable restart,
-  Consumer<String> alive, Supplier<NodeStatus> status, BooleanSupplier ready) {
+public record AgentParts(
+        Config config,
+        Subsystems subsystems,
+        EventQueue events,
+        History history,
+        Runnable restart,
+        Consumer<String> alive,
+        Supplier<NodeStatus> status,
+        BooleanSupplier ready) {
     /** Adds a subsystem to the agent, and returns it. */
-    public <T extends Subsystem> T add(T subsystem) { return subsystems.add(subsystem); }
+    public <T extends Subsystem> T add(T subsystem) {
+        return subsystems.add(subsystem);
+    }
 }

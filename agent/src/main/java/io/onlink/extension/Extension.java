@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 
-
 /**
  * An extension says what one feature adds to Onlink. Each folder below {@code feature} has one, and {@code Features}
  * lists them. The agent calls the methods from {@link #awaitStart} to {@link #connect} in this order, and in each step
@@ -26,16 +25,22 @@ import java.util.function.Supplier;
  */
 public interface Extension {
     /** Returns the feature's commands. Their code is in the feature's subfolder {@code command}, and runs as root. */
-    default List<Command> commands() { return List.of(); }
+    default List<Command> commands() {
+        return List.of();
+    }
 
     /** Returns the addresses of a name that is no host's, for the commands {@code ip} and {@code explain}. */
-    default List<Ip> lookUp(AgentClient agent, String name) { return List.of(); }
+    default List<Ip> lookUp(AgentClient agent, String name) {
+        return List.of();
+    }
 
     /** Removes what the feature has left in the kernel, for {@code onlink cleanup}, and prints what it has removed. */
     default void cleanUp() throws KernelException {}
 
     /** Returns the feature's HTTP pages. The agent serves them before it has added the feature's subsystems. */
-    default List<Endpoint> pages(Config config, Subsystems parts, Supplier<NodeStatus> status) { return List.of(); }
+    default List<Endpoint> pages(Config config, Subsystems parts, Supplier<NodeStatus> status) {
+        return List.of();
+    }
 
     /** Waits for the files that the agent's start needs. */
     default void awaitStart(Config config) throws InterruptedException {}

@@ -11,12 +11,20 @@ import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 
-
 /**
  * Each feature can use these parts once the host has its subnets.
  *
  * @param linux reads the kernel
  * @param kernel makes the changes to the kernel that {@code onlink cleanup} must undo
  */
-public record HostParts(TunnelSettings links, LinuxKernel linux, Kernel kernel, OriginalState original, StateDirectory disk,
-  FactsFile facts, NodeKeyPair nodeKey, KeyProofs keyProofs, Exclusions exclusions, HostRegister register) {}
+public record HostParts(
+        TunnelSettings links,
+        LinuxKernel linux,
+        Kernel kernel,
+        OriginalState original,
+        StateDirectory disk,
+        FactsFile facts,
+        NodeKeyPair nodeKey,
+        KeyProofs keyProofs,
+        Exclusions exclusions,
+        HostRegister register) {}

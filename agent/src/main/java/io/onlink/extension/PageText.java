@@ -3,31 +3,20 @@ package io.onlink.extension;
 import io.onlink.base.error.Suggestions;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ip;
-import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.status.Code;
-import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.core.status.PairStatus;
-import io.onlink.core.status.PathStatus;
-import io.onlink.core.status.PathVerdict;
-import io.onlink.core.status.PeerStatus;
+import io.onlink.core.status.NodeStatus.Line;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The pages of the core and of the features share these layouts and answers. */
 public final class PageText {
- private PageText() {}
+    private PageText() {}
 
     public static String aligned(Stream<Line> lines) {
         return lines.map(line -> pad(line.label(), 9) + " " + line.text() + "\n")

@@ -23,24 +23,30 @@ import java.util.Set;
  */
 public interface Subsystem extends Source, AutoCloseable {
     /** Returns the attachment with this subsystem's offers. The loop calls this in each pass, so it must not wait. */
- default Attachment offer(Attachment attachment) { return attachment; }
+    default Attachment offer(Attachment attachment) {
+        return attachment;
+    }
 
- /** Takes this run's first advertisement, before the agent asks for the offers once more and publishes it. */
- default void begin(Advertisement first) {}
+    /** Takes this run's first advertisement, before the agent asks for the offers once more and publishes it. */
+    default void begin(Advertisement first) {}
 
- /** Returns whether a restart of the agent would interrupt work that other hosts wait for. Any thread may ask. */
- default boolean isBusy() { return false; }
+    /** Returns whether a restart of the agent would interrupt work that other hosts wait for. Any thread may ask. */
+    default boolean isBusy() {
+        return false;
+    }
 
- /** Adds to the facts that {@code onlink explain} prints about a route. */
- default void explain(PeerStatus peer, PeerStatus.Route route, Map<String, Object> facts) {}
+    /** Adds to the facts that {@code onlink explain} prints about a route. */
+    default void explain(PeerStatus peer, PeerStatus.Route route, Map<String, Object> facts) {}
 
- /** Withdraws offers, because the whole host shuts down. See {@code Agent.LastWord}. */
- default Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) { return offered; }
+    /** Withdraws offers, because the whole host shuts down. See {@code Agent.LastWord}. */
+    default Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
+        return offered;
+    }
 
- /** Stops what must not outlast the routes, because this host leaves the mesh. */
- default void beforeLeave() {}
+    /** Stops what must not outlast the routes, because this host leaves the mesh. */
+    default void beforeLeave() {}
 
- /** Gossip runs, and the loop is about to. With {@code subnet: auto}, subsystems that exist by then get it twice. */
+    /** Gossip runs, and the loop is about to. With {@code subnet: auto}, subsystems that exist by then get it twice. */
     default void start(Messenger messenger, Membership membership) throws KernelException {}
 
     /** On the loop's thread; never waits. */

@@ -14,14 +14,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class Subsystems {
     private final List<Subsystem> all = new CopyOnWriteArrayList<>();
     private final List<Object> parts = new CopyOnWriteArrayList<>();
- private final Map<Stage, List<Protection>> protections = new EnumMap<>(Stage.class);
- private final Resources resources;
+    private final Map<Stage, List<Protection>> protections = new EnumMap<>(Stage.class);
+    private final Resources resources;
     private final AgentMetrics metrics;
 
     /** Each pass widens the protections in this order, and narrows them in the opposite order. */
- public enum Stage { SHORTCUTS, ACCESS, ENCRYPTION, GUARD, RELAY }
+    public enum Stage {
+        SHORTCUTS,
+        ACCESS,
+        ENCRYPTION,
+        GUARD,
+        RELAY
+    }
 
- public Subsystems(Resources resources, AgentMetrics metrics) {
+    public Subsystems(Resources resources, AgentMetrics metrics) {
         this.resources = resources;
         this.metrics = metrics;
     }
@@ -30,22 +36,29 @@ public final class Subsystems {
     public <T extends Subsystem> T add(T subsystem) {
         all.add(resources.add(subsystem));
         metrics.add(subsystem);
- return provide(subsystem); }
+        return provide(subsystem);
+    }
 
- /** Lets later features {@link #find} a part that is no subsystem. Returns that part. */
- public <T> T provide(T part) {
-   parts.add(part);
-   return part;
- }
+    /** Lets later features {@link #find} a part that is no subsystem. Returns that part. */
+    public <T> T provide(T part) {
+        parts.add(part);
+        return part;
+    }
 
- /** Sets the protections of one stage. */
- public void protect(Stage stage, List<Protection> ofStage) { protections.put(stage, ofStage); }
+    /** Sets the protections of one stage. */
+    public void protect(Stage stage, List<Protection> ofStage) {
+        protections.put(stage, ofStage);
+    }
 
- /** Returns all protections in the order of their stages. */
- public List<Protection> protections() { return protections.values().stream().flatMap(List::stream).toList(); }
+    /** Returns all protections in the order of their stages. */
+    public List<Protection> protections() {
+        return protections.values().stream().flatMap(List::stream).toList();
+    }
 
- /** Returns the part of this type, which an earlier feature must have added. */
- public <T> T get(Class<T> type) { return find(type).orElseThrow(); }
+    /** Returns the part of this type, which an earlier feature must have added. */
+    public <T> T get(Class<T> type) {
+        return find(type).orElseThrow();
+    }
 
     /** In the order in which they were added. */
     public List<Subsystem> all() {

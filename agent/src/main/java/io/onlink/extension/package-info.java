@@ -1,4 +1,4 @@
-/** Everything beyond routes through the tunnel. Each feature is one package with a {@link io.onlink.feature.Subsystem}. */
+/** A feature builds on these types. {@link io.onlink.extension.Extension} is the place to begin. */
 @NullMarked
 package io.onlink.extension;
 

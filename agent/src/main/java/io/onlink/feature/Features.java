@@ -18,33 +18,35 @@ import io.onlink.feature.report.ReportFeature;
 import io.onlink.feature.rotation.RotationFeature;
 import io.onlink.feature.services.ServicesFeature;
 import io.onlink.feature.subnet.SubnetFeature;
+import io.onlink.feature.unreachable.UnreachableFeature;
 import io.onlink.feature.workload.WorkloadFeature;
 import java.util.List;
 
-
 /** This is the list of Onlink's features. The commands, the pages and the agent all follow it. */
 public final class Features {
- private Features() {}
+    private Features() {}
 
- /** Returns a new {@link Extension} of each feature. A feature comes after those whose parts it gets. */
- public static List<Extension> all() {
-   return List.of(new KubernetesFeature(),
-new ServicesFeature(),
-new GuardFeature(),
-new FastPathFeature(),
-new AccessFeature(),
-new BootFeature(),
-new CarrierFeature(),
-new EncryptionFeature(),
-new PathFeature(),
-new WorkloadFeature(),
-new LanFeature(),
-new HostCheckFeature(),
-new SubnetFeature(),
-new ReportFeature(),
-new NatFeature(),
-new RotationFeature(),
-new GrantsFeature(),
-new NamesFeature());
- }
+    /** Returns a new {@link Extension} of each feature. A feature comes after those whose parts it gets. */
+    public static List<Extension> all() {
+        return List.of(
+                new UnreachableFeature(),
+                new KubernetesFeature(),
+                new ServicesFeature(),
+                new GuardFeature(),
+                new FastPathFeature(),
+                new AccessFeature(),
+                new BootFeature(),
+                new CarrierFeature(),
+                new EncryptionFeature(),
+                new PathFeature(),
+                new WorkloadFeature(),
+                new LanFeature(),
+                new HostCheckFeature(),
+                new SubnetFeature(),
+                new ReportFeature(),
+                new NatFeature(),
+                new RotationFeature(),
+                new GrantsFeature(),
+                new NamesFeature());
+    }
 }

@@ -241,7 +241,8 @@ class AdviceForFlagsTest {
                 CommandTable.root(this::start).subcommand("doctor").orElseThrow(),
                 List.of("--fix"),
                 environment,
-                new Streams(InputStream.nullInputStream(), out, out, false),StoppedAgent::problem);
+                new Streams(InputStream.nullInputStream(), out, out, false),
+                StoppedAgent::problem);
 
         assertThat(HostCommands.checkedSettings(call).bridge()).contains("mybr0");
         assertThat(HostCommands.checkedSettings(call).cni()).isEmpty();

@@ -286,7 +286,8 @@ class NewHostTest {
                         "--run-dir=" + work,
                         "--state-dir=" + work),
                 Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()),
-                streams(""),StoppedAgent::problem);
+                streams(""),
+                StoppedAgent::problem);
         assertThat(new InitCommand(call, HEALTHY, question -> answers.next()).run(new Outcome()))
                 .isZero();
         assertThat(Files.readString(file("onlink.yaml")).contains("\nencrypt: require\n"))

@@ -87,7 +87,8 @@ class RolloutLineTest {
                         .orElseThrow(),
                 List.of(),
                 Map.of(),
-                new Streams(InputStream.nullInputStream(), out, out, false),StoppedAgent::problem);
+                new Streams(InputStream.nullInputStream(), out, out, false),
+                StoppedAgent::problem);
         List<String> settings = List.of(("--subnet=10.42.1.0/24 " + flags).split(" ", -1));
         Rollout rollout = new Rollout(call, FreshHost.reader().read(settings, Map.of()), typed);
         rollout.print(

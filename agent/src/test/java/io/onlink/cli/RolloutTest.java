@@ -13,7 +13,6 @@ import io.onlink.cli.setup.Rollout;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Streams;
 import io.onlink.command.client.Answers;
-import io.onlink.control.InvitationPage;
 import io.onlink.control.MeshWide;
 import io.onlink.core.status.Report;
 import io.onlink.feature.report.ReportCodec;
@@ -47,7 +46,8 @@ class RolloutTest {
                                 .orElseThrow(),
                         List.of(),
                         Map.of(),
-                        new Streams(InputStream.nullInputStream(), out, out, false),StoppedAgent::problem),
+                        new Streams(InputStream.nullInputStream(), out, out, false),
+                        StoppedAgent::problem),
                 config(setting),
                 List.of());
     }

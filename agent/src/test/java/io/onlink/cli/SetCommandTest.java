@@ -260,7 +260,11 @@ class SetCommandTest {
         Config config = FreshHost.reader().read(List.of("--encrypt=prefer", "--http=192.0.2.1:5115"), environment);
         Rollout rollout = new Rollout(
                 Invocation.parse(
-                        root.subcommand("set").orElseThrow(), List.of(), Map.of("SUDO_USER", "admin"), streams,StoppedAgent::problem),
+                        root.subcommand("set").orElseThrow(),
+                        List.of(),
+                        Map.of("SUDO_USER", "admin"),
+                        streams,
+                        StoppedAgent::problem),
                 config,
                 List.of());
 

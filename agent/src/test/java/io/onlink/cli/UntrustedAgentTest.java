@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.Commands;
 import io.onlink.base.http.Json;
-import io.onlink.command.call.Streams;
 import io.onlink.cli.setup.OneAnswer;
+import io.onlink.command.call.Streams;
 import io.onlink.feature.names.ServicesFile;
 import io.onlink.feature.workload.NetworkFiles;
 import java.io.ByteArrayOutputStream;

@@ -97,7 +97,8 @@ class ExplanationTest {
         return new Explanation(
                 status.build(),
                 overlay,
-                Optional.empty(),List.of(),
+                Optional.empty(),
+                List.of(),
                 address -> Optional.of(
                         address.family() == Family.IPV6
                                 ? "ol-gre6"

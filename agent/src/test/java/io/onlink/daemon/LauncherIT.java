@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.daemon.warmup.CdsWarmup;
+import io.onlink.extension.Subsystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -238,5 +239,34 @@ class LauncherIT {
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
         return process.exitValue() + ": " + output;
+    }
+
+    /** Each command loads the list of features. Without the class archive, the JVM also loads classes to verify them. */
+    @Test
+    void aCommandLoadsNoClassOfTheAgent() throws Exception {
+        Path loaded = directory.resolve("loaded");
+        Map<String, String> options = Map.of(
+                "ONLINK_RUN_DIR",
+                directory.toString(),
+                "ONLINK_JAVA_OPTS",
+                "-Xshare:off -Xlog:class+load:file=" + loaded + ":none");
+
+        assertThat(run(LAUNCHER, options, "status")).contains("no agent is running");
+
+        List<String> names = Files.readAllLines(loaded).stream()
+                .map(line -> line.split(" ", 2)[0])
+                .toList();
+        assertThat(names)
+                .contains("io.onlink.feature.services.ServicesFeature")
+                .noneMatch(name ->
+                        name.matches("io\\.(netty|atomix|micrometer|onlink\\.(daemon|core\\.(gossip|loop)))\\..*"));
+        for (String name : names) {
+            if (name.matches("io\\.onlink\\.feature\\.[\\w.]+")) {
+                assertThat(Subsystem.class.isAssignableFrom(
+                                Class.forName(name, false, getClass().getClassLoader())))
+                        .as(name)
+                        .isFalse();
+            }
+        }
     }
 }

@@ -119,7 +119,8 @@ final class WiredAgent implements AutoCloseable {
                 Optional.empty(),
                 nodeIp -> Optional.of("eth0")
                         .filter(link -> Prefix.of(NODE_IP, 24).contains(nodeIp))));
-        ClaimPolicy rules = new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority,Lans.accepting(List.of()));
+        ClaimPolicy rules =
+                new ClaimPolicy(config.overlay(), config.minPrefixLength(), authority, Lans.accepting(List.of()));
         Advertisement self = new Advertisement(
                 new NodeName("a"),
                 new Run(6, 1, 5114, "test", Optional.empty()),
@@ -133,11 +134,24 @@ final class WiredAgent implements AutoCloseable {
                                 .toList())
                 .with(carriers);
         Membership gossip = new SilentHosts();
- HostRegister register = HostRegister.inMemory();
- AgentContext context = new AgentContext(reconciler, gossip, events, () -> now, peer -> events.answered(peer.name(), peer.boot(), Reachability.NO_ANSWER), report -> last = report,
-  new AgentContext.Memory(register, Exclusions.none(), KeyProofs.none(), PeerCacheFile.read(config.stateDir()), new PeerCacheFile(StateDirectory.of(config.stateDir()))::keep, own -> {}),
-  LoopSettings.additions(WorkingPaths::new, new WorkingPaths(), new SubnetAnswers(register, gossip, false, now)));
-agent = new Agent(
+        HostRegister register = HostRegister.inMemory();
+        AgentContext context = new AgentContext(
+                reconciler,
+                gossip,
+                events,
+                () -> now,
+                peer -> events.answered(peer.name(), peer.boot(), Reachability.NO_ANSWER),
+                report -> last = report,
+                new AgentContext.Memory(
+                        register,
+                        Exclusions.none(),
+                        KeyProofs.none(),
+                        PeerCacheFile.read(config.stateDir()),
+                        new PeerCacheFile(StateDirectory.of(config.stateDir()))::keep,
+                        own -> {}),
+                LoopSettings.additions(
+                        WorkingPaths::new, new WorkingPaths(), new SubnetAnswers(register, gossip, false, now)));
+        agent = new Agent(
                 LoopSettings.of(self, links, rules, Set.of(), config.hold(), config.resync(), config.viewMaxAge()),
                 self,
                 context,

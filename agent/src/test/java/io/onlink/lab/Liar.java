@@ -46,7 +46,12 @@ final class Liar {
                 lie,
                 new KeyFile(Path.of(args[0]), null).read());
         try (GossipDriver membership = new GossipDriver(
-                gossip, new GossipSockets(gossip),NatMappings::new, new NoRejoinStore(), new Deaf(), new SecureRandom())) {
+                gossip,
+                new GossipSockets(gossip),
+                NatMappings::new,
+                new NoRejoinStore(),
+                new Deaf(),
+                new SecureRandom())) {
             membership.start();
             new CountDownLatch(1).await();
         }

@@ -2,8 +2,8 @@ package io.onlink.released;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.feature.grants.Authority;
 import io.onlink.core.state.NodeKeyFile;
+import io.onlink.feature.grants.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,12 +2,8 @@ package io.onlink.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.feature.grants.command.AuthorityDirectory;
-import io.onlink.feature.grants.command.GrantList;
-import io.onlink.feature.grants.command.Holder;
 import io.onlink.control.Statuses;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
-import io.onlink.feature.report.ReportCodec;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.NodeName;
@@ -15,9 +11,13 @@ import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Report;
-import io.onlink.feature.report.SilentMembers;
 import io.onlink.feature.grants.TokenReport;
 import io.onlink.feature.grants.TokenSummary;
+import io.onlink.feature.grants.command.AuthorityDirectory;
+import io.onlink.feature.grants.command.GrantList;
+import io.onlink.feature.grants.command.Holder;
+import io.onlink.feature.report.ReportCodec;
+import io.onlink.feature.report.SilentMembers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

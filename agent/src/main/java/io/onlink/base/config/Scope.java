@@ -29,8 +29,7 @@ public enum Scope {
 
     /** Whether an invitation can have this setting of the inviting host. */
     public static boolean isPassedOn(Setting setting) {
-        return Stream.of(INVITED, INVITED_AS_EXTRA, INVITED_IF_FALSE)
-                        .anyMatch(setting::is)
+        return Stream.of(INVITED, INVITED_AS_EXTRA, INVITED_IF_FALSE).anyMatch(setting::is)
                 || List.of(
                                 Setting.SEED,
                                 Setting.SUBNET,
@@ -40,5 +39,4 @@ public enum Scope {
                                 Setting.ALLOW)
                         .contains(setting);
     }
-
 }

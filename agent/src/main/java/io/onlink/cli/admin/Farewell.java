@@ -6,7 +6,6 @@ import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.cli.query.DoctorChecks;
 import io.onlink.command.client.AgentWait;
 import io.onlink.command.system.HostKeys;
 import io.onlink.core.gossip.GossipDriver;
@@ -80,10 +79,12 @@ final class Farewell {
         try (NamespaceLock lock = NamespaceLock.take()) {
             GossipSettings settings = settings(config);
             GossipSockets sockets = new GossipSockets(settings);
- AddressQuestions.answerAt(sockets, AddressQuestions.Adviser.NONE);
- try (GossipDriver gossip = new GossipDriver(
+            AddressQuestions.answerAt(sockets, AddressQuestions.Adviser.NONE);
+            try (GossipDriver gossip = new GossipDriver(
                     settings,
-                    sockets, NatMappings::new, new Places(config.stateDir()),
+                    sockets,
+                    NatMappings::new,
+                    new Places(config.stateDir()),
                     (snapshot, at) -> {},
                     new SecureRandom())) {
                 gossip.start();
@@ -104,8 +105,7 @@ final class Farewell {
     private static GossipSettings settings(Config config) throws ExitException, IOException {
         Path state = config.stateDir();
         FactsFile facts = new FactsFile(StateDirectory.of(state));
-        Ipv4 nodeIp = NodeIp.of(config)
-                .orElseThrow(() -> ExitException.unavailable("this host has no route to them"));
+        Ipv4 nodeIp = NodeIp.of(config).orElseThrow(() -> ExitException.unavailable("this host has no route to them"));
         // A clone must not announce the leave of its original.
         List<String> machine = facts.get(FactsFile.Fact.MACHINE);
         if (!machine.isEmpty() && !machine.equals(FactsFile.machine(FactsFile.MACHINE_ID, nodeIp))) {

@@ -9,41 +9,35 @@ import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Json;
+import io.onlink.cli.query.Doctor;
+import io.onlink.cli.query.DoctorChecks;
+import io.onlink.cli.query.ExpectedHost;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
 import io.onlink.command.call.Outcome;
 import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentClient;
-import io.onlink.feature.services.command.containers.ContainersDaemon;
 import io.onlink.command.client.AgentLookup;
-import io.onlink.cli.query.Doctor;
-import io.onlink.cli.query.DoctorChecks;
-import io.onlink.cli.query.ExpectedHost;
-import io.onlink.feature.names.command.RootFiles;
-import io.onlink.feature.workload.command.Containers;
 import io.onlink.command.system.HostFiles;
-import io.onlink.feature.hostcheck.command.HostFirewall;
 import io.onlink.command.system.HostSettings;
-import io.onlink.feature.hostcheck.command.NetworkManagers;
-import io.onlink.feature.names.command.ResolverService;
-import io.onlink.feature.grants.command.token.Tokens;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.access.AccessTable;
-import io.onlink.feature.encryption.Encryption;
-import io.onlink.feature.kubernetes.Preparation;
-import io.onlink.feature.names.HostNames;
-import io.onlink.feature.boot.BootSettings;
-import io.onlink.host.preflight.ConfigFileCheck;
-import io.onlink.feature.boot.EarlyAccess;
-import io.onlink.feature.boot.EarlyBridge;
-import io.onlink.feature.boot.EarlyWorkloads;
-import io.onlink.host.restore.Cleanup;
 import io.onlink.extension.original.OriginalState;
+import io.onlink.feature.access.AccessTable;
+import io.onlink.feature.boot.BootSettings;
+import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.grants.command.token.Tokens;
+import io.onlink.feature.hostcheck.command.HostFirewall;
+import io.onlink.feature.names.HostNames;
+import io.onlink.feature.names.command.ResolverService;
+import io.onlink.feature.names.command.RootFiles;
+import io.onlink.feature.workload.command.Containers;
+import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.restore.Cleanup;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.OwnedTable;
@@ -76,11 +70,6 @@ public final class HostCommands {
         call.out().println(MeshKey.newText(new SecureRandom()));
         return call.written(0);
     }
-
-
-
-
-
 
     public static int config(Invocation call, Outcome outcome) throws ConfigException, ExitException {
         Optional<Setting> only = call.values(Options.KEY).isEmpty()

@@ -5,11 +5,11 @@ import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
+import io.onlink.cli.query.AgentCommands;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Outcome;
 import io.onlink.command.call.Streams;
-import io.onlink.cli.query.AgentCommands;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.system.Programs;
 import io.onlink.command.system.Service;
@@ -88,8 +88,8 @@ public final class ReportCommand {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream to = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         try {
-            var unused = action.run(call.with(List.of(), call.flags(),
-                    new Streams(InputStream.nullInputStream(), to, to, false)));
+            var unused = action.run(
+                    call.with(List.of(), call.flags(), new Streams(InputStream.nullInputStream(), to, to, false)));
         } catch (ConfigException | ExitException | NoAnswerException e) {
             to.println(e.getMessage());
         }

@@ -10,26 +10,14 @@ import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentLookup;
-import io.onlink.command.client.AgentWait;
-import io.onlink.command.client.LiveStatus;
 import io.onlink.command.client.Printout;
-import io.onlink.feature.workload.command.PodmanNetwork;
-import io.onlink.command.system.Programs;
-import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.command.system.Service;
 import io.onlink.control.StatusTable;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.workload.ContainerRuntime;
-import io.onlink.feature.workload.Network;
-import java.io.PrintStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The short commands that put one question or order to the running agent, such as {@code status} and {@code leave}. Each checks
@@ -98,15 +86,17 @@ public final class AgentCommands {
         if (!call.values(Options.FROM).isEmpty()) {
             WorkloadNames names = new WorkloadNames(AgentLookup.find(call));
             return names.agent()
-                            .explainAccess(
-                                    names.withPort(word), names.first(call.value(Options.FROM, "")), Printout.Style.of(call)).show(call);
+                    .explainAccess(
+                            names.withPort(word), names.first(call.value(Options.FROM, "")), Printout.Style.of(call))
+                    .show(call);
         } else if (word.matches("([^:]+|\\[.*]):[^:]+")) {
             throw ExitException.config("explain: '" + Problem.printable(word)
                     + "' is not an address; with a port, name the sender: --from NAME");
         }
         try {
             AgentClient agent = AgentLookup.find(call);
-            return agent.explain(new WorkloadNames(agent).first(word), Printout.Style.of(call)).show(call);
+            return agent.explain(new WorkloadNames(agent).first(word), Printout.Style.of(call))
+                    .show(call);
         } catch (IllegalArgumentException e) {
             throw ExitException.config("explain: " + e.getMessage());
         } catch (ExitException e) {
@@ -128,21 +118,17 @@ public final class AgentCommands {
             return AgentLookup.find(call).allPaths(Printout.Style.of(call)).show(call);
         }
         return AgentLookup.find(call)
-                        .paths(peer.isEmpty() ? Optional.empty() : name(call, Options.PEER), tableStyle(call)).show(call);
+                .paths(peer.isEmpty() ? Optional.empty() : name(call, Options.PEER), tableStyle(call))
+                .show(call);
     }
 
     public static int members(Invocation call) throws ConfigException, ExitException {
         return AgentLookup.find(call).members(Printout.Style.of(call)).show(call);
     }
 
-
     public static int history(Invocation call) throws ConfigException, ExitException {
         return AgentLookup.find(call).history(Printout.Style.of(call)).show(call);
     }
-
-
-
-
 
     /** If the location is uncertain, this fails: the wrong agent might leave. */
     public static int leave(Invocation call) throws ConfigException, ExitException {
@@ -177,10 +163,8 @@ public final class AgentCommands {
         return word.contains(":") ? Ip.parse(word).toString() : new NodeName(word).text();
     }
 
-
     /** For pages that have a form of their own for terminals. */
     private static Printout.Style tableStyle(Invocation call) throws ExitException {
         return call.streams().terminal() && !call.wantsJson() ? Printout.Style.TERMINAL : Printout.Style.of(call);
     }
-
 }

@@ -31,7 +31,6 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
-import io.onlink.extension.underlay.NetworkCard;
 import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.access.AccessPolicy;
 import io.onlink.feature.access.AccessTable;
@@ -40,6 +39,7 @@ import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.guard.PacketGuard;
+import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.feature.hostcheck.HostWatch;
 import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.feature.hostcheck.command.NetworkManagers;
@@ -58,7 +58,6 @@ import io.onlink.feature.workload.NetworkRules;
 import io.onlink.feature.workload.command.Containers;
 import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.feature.workload.nft.NatTable;
-import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.host.preflight.Overlaps;
 import io.onlink.linux.model.Device;
@@ -169,8 +168,6 @@ public final class DoctorChecks {
         unjudged("forwarding, firewall, routes and workloads, because they depend on the node IP and the settings");
     }
 
-
-
     /** Returns the name of the link that has this host's underlay address, or an empty string if no link has it. */
     public static String underlay(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
@@ -195,8 +192,9 @@ public final class DoctorChecks {
         HostSetup host = new HostSetup(config, kernel, kernel, OriginalState.in(config.stateDir()));
         TunnelSettings links = host.links(self, AutoSubnet.resolve(config, kernel));
         // A random WireGuard key pair can replace this host's real one, because no check depends on the key.
-        Carriers carriers = new CarrierSetup(config, new RecordingKernel(kernel, kernel, OriginalState.in(config.stateDir())), kernel).carriers(
-                links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard(), routedNeighbours());
+        Carriers carriers = new CarrierSetup(
+                        config, new RecordingKernel(kernel, kernel, OriginalState.in(config.stateDir())), kernel)
+                .carriers(links, true, NodeKeyPair.generate(new SecureRandom()).wireGuard(), routedNeighbours());
         if (Selection.usesModule(config, Device.WIREGUARD) && !kernel.hasWireGuard()) {
             problems.add(Code.NO_WIREGUARD
                     .note(
@@ -363,7 +361,8 @@ public final class DoctorChecks {
             peers.add(
                     advert == null
                             ? new Peer(new NodeName(gateway.toString()), gateway, routes, 0, Set.of(Feature.ENCRYPT))
-                            : new Peer(advert.name(), gateway, routes, 0, advert.features(), 0, List.of(), natTo(advert)));
+                            : new Peer(
+                                    advert.name(), gateway, routes, 0, advert.features(), 0, List.of(), natTo(advert)));
         });
         PathFacts facts = PathFacts.NONE;
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())

@@ -1,14 +1,8 @@
 package io.onlink.cli.query;
 
 import io.onlink.base.inet.Ip;
-import io.onlink.base.inet.ServiceNames;
 import io.onlink.command.client.AgentClient;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.feature.Features;
-import io.onlink.feature.names.DnsAnswer;
-import io.onlink.feature.names.ResolverFiles;
-import io.onlink.feature.workload.Network;
-import java.nio.file.Files;
 import java.util.List;
 
 /** Resolves the names of services and workloads for {@code ip} and {@code explain}. The agent knows the services, but only DNS knows the workloads. */
@@ -20,10 +14,12 @@ record WorkloadNames(AgentClient agent) {
         if (word.length() > MAX_NAME || !word.matches("[\\w-]{1,63}(\\.[\\w-]{1,63})*") || Ip.isMeant(word)) {
             return List.of();
         }
-        return Features.all().stream().flatMap(feature -> feature.lookUp(agent, word).stream()).toList();
- }
+        return Features.all().stream()
+                .flatMap(feature -> feature.lookUp(agent, word).stream())
+                .toList();
+    }
 
- /** The first address, or else the word. */
+    /** The first address, or else the word. */
     String first(String word) {
         return addresses(word).stream().findFirst().map(Ip::toString).orElse(word);
     }

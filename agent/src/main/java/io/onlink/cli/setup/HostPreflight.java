@@ -2,13 +2,13 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
-import io.onlink.command.client.AgentClient;
 import io.onlink.cli.query.DoctorChecks;
+import io.onlink.command.client.AgentClient;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
+import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.util.EnumSet;

@@ -8,7 +8,6 @@ import io.onlink.base.error.IoErrors;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.admin.Invitation;
-import io.onlink.cli.query.DoctorChecks;
 import io.onlink.cli.query.StoppedAgent;
 import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostKeys;
@@ -149,8 +148,6 @@ record JoinKeys(Invitation invitation, Config config) {
     void writePublicIp(Ipv4 address) throws ExitException {
         write(
                 FactsFile.Fact.PUBLIC_IP,
-                NodeIp.of(config)
-                        .map(nodeIp -> List.of(nodeIp, address))
-                        .orElse(List.of()));
+                NodeIp.of(config).map(nodeIp -> List.of(nodeIp, address)).orElse(List.of()));
     }
 }

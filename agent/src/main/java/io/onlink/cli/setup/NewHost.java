@@ -222,7 +222,8 @@ final class NewHost {
         }
         try {
             if (!Runtimes.isConnected(runtime)) {
-                out.println(Runtimes.connect(runtime, new WorkloadClient(AgentClient.at(agent)).network(runtime), agent));
+                out.println(
+                        Runtimes.connect(runtime, new WorkloadClient(AgentClient.at(agent)).network(runtime), agent));
                 outcome.changed();
             }
         } catch (ExitException | NoAnswerException e) {

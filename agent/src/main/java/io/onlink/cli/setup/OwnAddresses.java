@@ -4,7 +4,6 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.extension.underlay.NodeIp;
-import io.onlink.host.preflight.HostSetup;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;

@@ -10,7 +10,6 @@ import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.admin.Invitation;
-import io.onlink.cli.query.DoctorChecks;
 import io.onlink.command.call.Outcome;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.system.HostFiles;

@@ -179,7 +179,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 !outside.isEmpty(),
                 "networks of " + Problem.some(outside) + " would lose their routes; first change subnet or lan there");
         boolean newAuthority = changes(Setting.AUTHORITY) && authority.isPresent();
-        ClaimPolicy rules = new ClaimPolicy(after.overlay(), after.minPrefixLength(), authority, Lans.accepting(List.of()));
+        ClaimPolicy rules =
+                new ClaimPolicy(after.overlay(), after.minPrefixLength(), authority, Lans.accepting(List.of()));
         List<NodeName> unsigned =
                 mesh.names(advert -> newAuthority && rules.refuse(advert).isPresent());
         add(
@@ -220,7 +221,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
             boolean leavesNeighbours = changes(Setting.PRIVATE_NETWORK)
                     && mesh.peers.stream()
                             .anyMatch(advert -> before.privateNetwork()
-                                    .equals(Optional.of(advert.attachment().site().network())));
+                                    .equals(Optional.of(
+                                            advert.attachment().site().network())));
             return before.sharedNat() != after.sharedNat() || leavesNeighbours;
         }
         boolean behindNat =

@@ -7,7 +7,6 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Json;
 import io.onlink.base.inet.Ipv4;
-import io.onlink.cli.query.AgentCommands;
 import io.onlink.cli.query.Doctor;
 import io.onlink.command.call.Interruption;
 import io.onlink.command.call.Invocation;
@@ -85,10 +84,7 @@ public final class SetCommand {
         List<String> words = new ArrayList<>(call.values(Options.ASSIGNMENTS));
         List<String> flags = new ArrayList<>();
         call.flags().forEach(flag -> (Assignment.isOne(flag, call) ? words : flags).add(flag));
-        SetCommand command = new SetCommand(
-                call.with(call.own(), flags, call.streams()),
-                outcome,
-                preflight);
+        SetCommand command = new SetCommand(call.with(call.own(), flags, call.streams()), outcome, preflight);
         for (String word : words) {
             Assignment next = Assignment.parse(word);
             if (!next.isRelative() && command.assignments.stream().anyMatch(one -> one.setting() == next.setting())) {

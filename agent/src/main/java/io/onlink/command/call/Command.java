@@ -14,15 +14,15 @@ import java.util.Optional;
 public record Command(
         String name, String group, List<Option> options, Action action, List<Command> subcommands, String help) {
     public static final String SEEDS = "Set up a mesh with a seed list";
- public static final String INVITED = "Or set it up with invitations";
- public static final String SEE = "See what is going on";
- public static final String CHANGE = "Change this host";
- public static final String TAKE_OUT = "Take a host out";
- public static final String DETAILS = "See the details";
- public static final String RARE = "Less often needed";
- public static final String FOR_UNITS = "Run by units and pods";
+    public static final String INVITED = "Or set it up with invitations";
+    public static final String SEE = "See what is going on";
+    public static final String CHANGE = "Change this host";
+    public static final String TAKE_OUT = "Take a host out";
+    public static final String DETAILS = "See the details";
+    public static final String RARE = "Less often needed";
+    public static final String FOR_UNITS = "Run by units and pods";
 
- /** Does the work of a command and returns its exit status. */
+    /** Does the work of a command and returns its exit status. */
     public interface Action {
         int run(Invocation call) throws ConfigException, ExitException;
     }

@@ -29,11 +29,20 @@ import java.util.stream.Stream;
  * @param whyStopped says from this host's files why its agent is not in the mesh, for a command that finds no agent
  */
 public record Invocation(
-        Command command, List<Word> own, List<String> flags, Map<String, String> environment, Streams streams, Function<Config, Optional<Problem>> whyStopped) {
+        Command command,
+        List<Word> own,
+        List<String> flags,
+        Map<String, String> environment,
+        Streams streams,
+        Function<Config, Optional<Problem>> whyStopped) {
 
- public static Invocation parse(
-            Command command, List<String> words, Map<String, String> environment, Streams streams, Function<Config, Optional<Problem>> whyStopped) {
- List<Option> options =
+    public static Invocation parse(
+            Command command,
+            List<String> words,
+            Map<String, String> environment,
+            Streams streams,
+            Function<Config, Optional<Problem>> whyStopped) {
+        List<Option> options =
                 command.options().stream().filter(one -> one.setting() == null).toList();
         List<String> switches = options.stream()
                 .filter(one -> one.label().isEmpty())
@@ -77,11 +86,11 @@ public record Invocation(
     }
 
     /** Returns this call with other words and streams. */
- public Invocation with(List<Word> otherOwn, List<String> otherFlags, Streams others) {
- return new Invocation(command, otherOwn, otherFlags, environment, others, whyStopped);
- }
+    public Invocation with(List<Word> otherOwn, List<String> otherFlags, Streams others) {
+        return new Invocation(command, otherOwn, otherFlags, environment, others, whyStopped);
+    }
 
- /** One value for each time that the option is given; a missing value is an empty text. */
+    /** One value for each time that the option is given; a missing value is an empty text. */
     public List<String> values(Option option) {
         return own.stream()
                 .filter(word -> word.name().equals(option.name()))

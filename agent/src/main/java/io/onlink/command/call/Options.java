@@ -117,18 +117,22 @@ public final class Options {
     public static final Option VERIFIER = required("--authority", "FILE", "The authority.pub to verify it with.");
 
     /** A command with these options takes all settings. */
- public static final List<Option> ALL = Setting.commonFirst().map(Option::of).toList();
+    public static final List<Option> ALL = Setting.commonFirst().map(Option::of).toList();
 
- /** These options say where the agent is. */
- public static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
+    /** These options say where the agent is. */
+    public static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
 
- /** These are the options of a command that prints a page of the agent. */
- public static final List<Option> PAGE = with(PLACE, JSON, FORMAT);
+    /** These are the options of a command that prints a page of the agent. */
+    public static final List<Option> PAGE = with(PLACE, JSON, FORMAT);
 
- private Options() {}
+    private Options() {}
 
- public static List<Option> settings(Setting... settings) { return Stream.of(settings).map(Option::of).toList(); }
+    public static List<Option> settings(Setting... settings) {
+        return Stream.of(settings).map(Option::of).toList();
+    }
 
- /** Returns the options {@code first}, followed by {@code last}. */
- public static List<Option> with(List<Option> last, Option... first) { return Stream.concat(Stream.of(first), last.stream()).toList(); }
+    /** Returns the options {@code first}, followed by {@code last}. */
+    public static List<Option> with(List<Option> last, Option... first) {
+        return Stream.concat(Stream.of(first), last.stream()).toList();
+    }
 }

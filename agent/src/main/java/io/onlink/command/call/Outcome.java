@@ -26,8 +26,7 @@ public final class Outcome {
                 call.streams().in(), call.streams().err(), call.streams().err(), false);
         int status;
         try {
-            status = action.run(
-                    call.with(call.own(), call.flags(), streams), this);
+            status = action.run(call.with(call.own(), call.flags(), streams), this);
         } catch (ConfigException e) {
             put("error", e.problems().stream().map(Object::toString).collect(Collectors.joining("\n")));
             throw e;

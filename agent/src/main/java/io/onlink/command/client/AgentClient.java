@@ -1,12 +1,8 @@
 package io.onlink.command.client;
 
 import io.onlink.base.config.AgentLocation;
-import io.onlink.base.config.Config;
-import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
-import io.onlink.base.error.IoErrors;
 import io.onlink.base.error.Privileges;
-import io.onlink.base.http.Tree;
 import io.onlink.base.http.UserPages;
 import io.onlink.base.inet.Ip;
 import io.onlink.command.client.ControlClient.Reply;
@@ -25,7 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -139,18 +134,11 @@ public final class AgentClient {
         return parse(accepted(get("/v1/ip/" + host.orElse(""))).strip(), Ip::parse);
     }
 
-
     /** Whether a running agent knows a host by this word. */
     public boolean knowsHost(String word) {
         return word.matches("[\\w.-]{1,63}")
                 && tryGet("/v1/ip/" + word, page -> page).isPresent();
     }
-
-
-
-
-
-
 
     public List<Problem> problems() {
         return problemsIfRunning().orElse(List.of());
@@ -238,10 +226,6 @@ public final class AgentClient {
         return parse(accepted(get("/v1/monitoring")), Answers.Targets::parse);
     }
 
-
-
-
-
     public Printout leave() throws ExitException {
         return post("/v1/leave");
     }
@@ -269,37 +253,38 @@ public final class AgentClient {
         return runs;
     }
 
-
-
-
     /** Returns the value that {@code parser} reads from a page. This and the next methods are for other clients. */
- public <T> T value(String page, Function<String, T> parser) throws ExitException { return parse(accepted(get(page)), parser); }
+    public <T> T value(String page, Function<String, T> parser) throws ExitException {
+        return parse(accepted(get(page)), parser);
+    }
 
- /** Returns the value that {@code parser} reads from two pages. */
- public <T> T value(String first, String second, BiFunction<String, String, T> parser) throws ExitException {
-   String body = accepted(get(first));
-   return value(second, other -> parser.apply(body, other));
- }
+    /** Returns the value that {@code parser} reads from two pages. */
+    public <T> T value(String first, String second, BiFunction<String, String, T> parser) throws ExitException {
+        String body = accepted(get(first));
+        return value(second, other -> parser.apply(body, other));
+    }
 
- /** Returns the value of a page, or nothing if the running agent has none yet. */
- public <T> Optional<T> valueIfReady(String page, Function<String, T> parser) throws ExitException {
-   Reply reply = get(page);
-   return reply.status() == OK ? Optional.of(parse(reply.body(), parser)) : Optional.empty();
- }
+    /** Returns the value of a page, or nothing if the running agent has none yet. */
+    public <T> Optional<T> valueIfReady(String page, Function<String, T> parser) throws ExitException {
+        Reply reply = get(page);
+        return reply.status() == OK ? Optional.of(parse(reply.body(), parser)) : Optional.empty();
+    }
 
- /** Returns the value of a job's page. The second argument of {@code parser} says whether the job has ended. */
- public <T> T job(String method, String page, BiFunction<String, Boolean, T> parser) throws ExitException {
-   Reply reply = ask(method, page);
-   if (reply.status() != OK && reply.status() != ACCEPTED) {
-     throw new ExitException(1, refusal(reply));
-   }
-   return parse(reply.body(), body -> parser.apply(body, reply.status() == OK));
- }
+    /** Returns the value of a job's page. The second argument of {@code parser} says whether the job has ended. */
+    public <T> T job(String method, String page, BiFunction<String, Boolean, T> parser) throws ExitException {
+        Reply reply = ask(method, page);
+        if (reply.status() != OK && reply.status() != ACCEPTED) {
+            throw new ExitException(1, refusal(reply));
+        }
+        return parse(reply.body(), body -> parser.apply(body, reply.status() == OK));
+    }
 
- /** Sends a request whose answer does not matter. */
- public void postIfRunning(String page) { var unused = tryAsk("POST", page); }
+    /** Sends a request whose answer does not matter. */
+    public void postIfRunning(String page) {
+        var unused = tryAsk("POST", page);
+    }
 
- private static String required(Reply reply) throws ExitException {
+    private static String required(Reply reply) throws ExitException {
         if (reply.status() != OK) {
             throw ExitException.unavailable(refusal(reply));
         }

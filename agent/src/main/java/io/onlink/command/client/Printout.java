@@ -14,13 +14,19 @@ public record Printout(String text) {
 
         final String ending;
 
-        Style(String ending) { this.ending = ending; }
+        Style(String ending) {
+            this.ending = ending;
+        }
 
- /** Returns what follows the path of a page in this style. */
- public String ending() { return ending; }
+        /** Returns what follows the path of a page in this style. */
+        public String ending() {
+            return ending;
+        }
 
- /** Returns the style that the user has chosen for a page that has no form for terminals. */
- public static Style of(Invocation call) throws ExitException { return call.wantsJson() ? JSON : PLAIN; }
+        /** Returns the style that the user has chosen for a page that has no form for terminals. */
+        public static Style of(Invocation call) throws ExitException {
+            return call.wantsJson() ? JSON : PLAIN;
+        }
     }
 
     /** Ends the last line, if the agent has not. */
@@ -29,9 +35,9 @@ public record Printout(String text) {
         out.flush();
     }
 
-/** Prints the text as a command's whole output, and returns the command's exit status. */
- public int show(Invocation call) throws ExitException {
- print(call.out());
- return call.written(0);
- }
+    /** Prints the text as a command's whole output, and returns the command's exit status. */
+    public int show(Invocation call) throws ExitException {
+        print(call.out());
+        return call.written(0);
+    }
 }

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * <p>A program that misses its deadline is killed with its children, and the call throws {@link NoAnswerException}.
  */
 public final class Programs {
- /** Docker's command always gets this daemon, whatever context the user has chosen. */
- public static final String DOCKER_HOST = "unix:///run/docker.sock";
+    /** Docker's command always gets this daemon, whatever context the user has chosen. */
+    public static final String DOCKER_HOST = "unix:///run/docker.sock";
 
     /** A shell returns this exit status for a command that does not exist. */
     private static final int NOT_FOUND = 127;

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /** Installs, starts and queries the systemd service that runs the agent. */
 public final class Service {
- /** The agent writes a file with this name into the directory of the setting {@code cni}. */
- private static final String CNI_FILE = "10-onlink.conflist";
+    /** The agent writes a file with this name into the directory of the setting {@code cni}. */
+    private static final String CNI_FILE = "10-onlink.conflist";
 
     public static final String NAME = "onlink";
 

@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-
 /**
  * Addressing says where the packets for a member go. That is usually the address in the member's record. But a member
  * can have a nearer address, or be reachable only where its own packets come from, or only through a helper.

@@ -54,20 +54,20 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
     private final DefaultClusterMembershipService service;
     private final Protocol protocol;
 
- /** The key is the boot id. */
- private Map<Long, GossipMember> members = Map.of();
+    /** The key is the boot id. */
+    private Map<Long, GossipMember> members = Map.of();
 
- /** The protocol is the gossip, as far as Atomix controls it. */
- interface Protocol {
-   /** Opens the sockets, and contacts the seeds. {@code seeds} gives their present addresses at each call. */
-   void join(Supplier<List<Contact>> seeds) throws MembershipException;
+    /** The protocol is the gossip, as far as Atomix controls it. */
+    interface Protocol {
+        /** Opens the sockets, and contacts the seeds. {@code seeds} gives their present addresses at each call. */
+        void join(Supplier<List<Contact>> seeds) throws MembershipException;
 
-   /** Closes the sockets. It announces no leave, because a stopped agent keeps its routes. */
-   void stop();
- }
+        /** Closes the sockets. It announces no leave, because a stopped agent keeps its routes. */
+        void stop();
+    }
 
     AtomixService(Contact self, Seeds seeds, Protocol protocol, Consumer<ClusterMembershipEvent> changed) {
- this.protocol = protocol;
+        this.protocol = protocol;
         this.local = Member.builder()
                 .withId(GossipMember.id(self.boot()))
                 .withAddress(GossipMember.address(self))
@@ -76,25 +76,27 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
                 local, Version.from("1.0.0"), new SeedDiscovery(seeds), new NoNetwork(), this);
         // Atomix would only log what a listener throws.
         service.addListener(event -> FatalErrors.run(() -> changed.accept(event)));
+    }
+
+    /** Starts Atomix's service, which calls {@link Protocol#join}. */
+    void start() throws MembershipException {
+        try {
+            service.start().join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof MembershipException cause) {
+                throw cause;
+            }
+            throw e;
         }
+    }
 
- /** Starts Atomix's service, which calls {@link Protocol#join}. */
- void start() throws MembershipException {
-   try {
-     service.start().join();
-   } catch (CompletionException e) {
-     if (e.getCause() instanceof MembershipException cause) { throw cause; }
-     throw e;
-   }
- }
-
- /** Stops Atomix's service, which calls {@link Protocol#stop}. Returns false if the service did not run. */
- boolean stop() {
- boolean ran = service.isRunning();
-   // Atomix ends by removing a handler from its own messaging, which does not exist. Only that last step fails.
-   var unused = service.stop();
- return ran;
- }
+    /** Stops Atomix's service, which calls {@link Protocol#stop}. Returns false if the service did not run. */
+    boolean stop() {
+        boolean ran = service.isRunning();
+        // Atomix ends by removing a handler from its own messaging, which does not exist. Only that last step fails.
+        var unused = service.stop();
+        return ran;
+    }
 
     /** Replaces the members; this node is not among them. */
     void update(Collection<io.onlink.core.gossip.swim.Member> now, UnaryOperator<Advertisement> localize) {
@@ -155,17 +157,19 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
 
     @Override
     public CompletableFuture<Void> join(BootstrapService network, NodeDiscoveryService discovery, Member self) {
-   try {
-     protocol.join(() -> discovery.getNodes().stream().map(node -> ((SeedNode) node).contact).toList());
-     return CompletableFuture.completedFuture(null);
-   } catch (MembershipException e) {
-     return CompletableFuture.failedFuture(e);
-   }
- }
+        try {
+            protocol.join(() -> discovery.getNodes().stream()
+                    .map(node -> ((SeedNode) node).contact)
+                    .toList());
+            return CompletableFuture.completedFuture(null);
+        } catch (MembershipException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
 
- @Override
- public CompletableFuture<Void> leave(Member self) {
- protocol.stop();
+    @Override
+    public CompletableFuture<Void> leave(Member self) {
+        protocol.stop();
         return CompletableFuture.completedFuture(null);
     }
 
@@ -175,22 +179,24 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
     }
 
     /** A seed node is the address of a seed in Atomix's form. */
- private static final class SeedNode extends Node {
-   final Contact contact;
+    private static final class SeedNode extends Node {
+        final Contact contact;
 
-   SeedNode(Contact contact) {
-     super(NodeId.from(contact.ip() + ":" + contact.port()), GossipMember.address(contact));
-     this.contact = contact;
-   }
- }
+        SeedNode(Contact contact) {
+            super(NodeId.from(contact.ip() + ":" + contact.port()), GossipMember.address(contact));
+            this.contact = contact;
+        }
+    }
 
- /** Atomix discovers the nodes of the seed list. */
- private static final class SeedDiscovery
+    /** Atomix discovers the nodes of the seed list. */
+    private static final class SeedDiscovery
             extends AbstractListenerManager<NodeDiscoveryEvent, NodeDiscoveryEventListener>
             implements ManagedNodeDiscoveryService {
- private final Seeds seeds;
+        private final Seeds seeds;
 
- SeedDiscovery(Seeds seeds) { this.seeds = seeds; }
+        SeedDiscovery(Seeds seeds) {
+            this.seeds = seeds;
+        }
 
         @Override
         public Set<Node> getNodes() {
@@ -209,7 +215,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
 
         @Override
         public CompletableFuture<Void> stop() {
- seeds.close();
+            seeds.close();
             return CompletableFuture.completedFuture(null);
         }
     }

@@ -1,6 +1,5 @@
 package io.onlink.core.gossip;
 
-import io.onlink.base.inet.Ipv4;
 import io.onlink.base.message.Attempt;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Member;
@@ -10,7 +9,6 @@ import io.onlink.core.gossip.wire.GossipCodec;
 import io.onlink.core.gossip.wire.MalformedGossipException;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
-import io.onlink.core.mesh.Placeholder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -32,8 +30,8 @@ public final class Delivery {
     private final GossipSettings settings;
     private final Gossip gossip;
     private final Hearing hearing;
-    
- final Addressing addressing;
+
+    final Addressing addressing;
 
     /** Null unless this node advertises {@link Feature#DETOURS}. */
     private final @Nullable Detours detours;
@@ -70,13 +68,19 @@ public final class Delivery {
      */
     private record To(Contact member, Optional<Contact> direct, boolean copies) {}
 
-    Delivery(GossipSettings settings, GossipIo io, Addressing.Factory addresses, Gossip gossip, Hearing hearing, RandomGenerator random) {
+    Delivery(
+            GossipSettings settings,
+            GossipIo io,
+            Addressing.Factory addresses,
+            Gossip gossip,
+            Hearing hearing,
+            RandomGenerator random) {
         this.io = io;
         this.settings = settings;
         this.gossip = gossip;
         this.hearing = hearing;
         this.addressing = addresses.create(settings.self(), this::runOf, io::now);
-this.detours = settings.self().features().contains(Feature.DETOURS)
+        this.detours = settings.self().features().contains(Feature.DETOURS)
                 ? new Detours(io::now, new Helpers(), random)
                 : null;
     }
@@ -91,11 +95,6 @@ this.detours = settings.self().features().contains(Feature.DETOURS)
             addressing.start(io, member -> tell(member, new Message.Ping(0, List.of())), gossip::overloadDelay);
         });
     }
-
-
-
-
-
 
     /** Sends a message of the membership protocol to the address in a record. Returns the bytes that went directly. */
     int gossip(Contact member, Message message) {
@@ -127,7 +126,8 @@ this.detours = settings.self().features().contains(Feature.DETOURS)
     }
 
     private To signed(Advertisement advert) {
-        return new To(new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()), addressing.signed(advert), false);
+        return new To(
+                new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()), addressing.signed(advert), false);
     }
 
     private int send(To to, Message message, Attempt attempt) {
@@ -153,8 +153,6 @@ this.detours = settings.self().features().contains(Feature.DETOURS)
         }
         return bytes;
     }
-
-
 
     /** The public gossip address in a member's record. */
     private Optional<Contact> addressOf(long boot) {

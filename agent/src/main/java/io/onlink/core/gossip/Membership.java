@@ -73,12 +73,12 @@ public interface Membership extends AutoCloseable {
     default void confirm(Advertisement advert, Advertisement known) {}
 
     /** Sends a frame to the address that a member has signed. The frame can be lost. Any thread may call this. */
- default void send(Advertisement to, FrameType type, byte[] payload) {}
+    default void send(Advertisement to, FrameType type, byte[] payload) {}
 
- /** Sends the record of {@code member} to another member at once. It can be lost. Any thread may call this. */
- default void introduce(Advertisement member, Advertisement to) {}
+    /** Sends the record of {@code member} to another member at once. It can be lost. Any thread may call this. */
+    default void introduce(Advertisement member, Advertisement to) {}
 
- /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
+    /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
     default void ping(Advertisement advert) {}
 
     /** How often {@link #ping} was called since the last message that came directly from the peer. Any thread. */

@@ -36,7 +36,7 @@ final class MeshSearch {
     private final Addressing addressing;
     private final Consumer<LongConsumer> step;
     private final Runnable report;
- private Supplier<List<Contact>> seedAddresses = List::of;
+    private Supplier<List<Contact>> seedAddresses = List::of;
 
     /** Where the previous run knew members; empty once a member is heard. */
     private List<Contact> rejoin = List.of();
@@ -72,9 +72,9 @@ final class MeshSearch {
     }
 
     /** {@code discovered} gives the addresses of the seeds, and {@code remembered} has the peers of the previous run. */
- void start(Supplier<List<Contact>> discovered, List<Advertisement> remembered, RandomGenerator random) {
+    void start(Supplier<List<Contact>> discovered, List<Advertisement> remembered, RandomGenerator random) {
         seedAddresses = discovered;
- io.expect(this::expects);
+        io.expect(this::expects);
         step.accept(now -> rejoin = rejoinPlaces.restore(remembered, now, random));
         rejoinDirectly = rejoin.stream().map(addressing::nearest).toList();
         // Hosts behind shared NAT cannot be contacted, but they call by themselves.
@@ -162,10 +162,11 @@ final class MeshSearch {
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();
         seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));
-        rejoin.forEach(place -> addresses.add(Sockets.address(addressing.nearest(place)).getAddress()));
+        rejoin.forEach(place ->
+                addresses.add(Sockets.address(addressing.nearest(place)).getAddress()));
         swim.members()
-                .forEach(member ->
-                        addresses.add(Sockets.address(addressing.nearest(member.contact())).getAddress()));
+                .forEach(member -> addresses.add(
+                        Sockets.address(addressing.nearest(member.contact())).getAddress()));
         return addresses;
     }
 }

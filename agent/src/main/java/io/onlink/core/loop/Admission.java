@@ -50,7 +50,8 @@ final class Admission {
         this.claim = claim;
         this.membership = context.membership();
         this.problems = problems;
-        this.keyCheck = new NodeKeyCheck(members, settings.rules(), context.memory().exclusions(), membership::confirm);
+        this.keyCheck =
+                new NodeKeyCheck(members, settings.rules(), context.memory().exclusions(), membership::confirm);
         this.duplicates = new RecentDuplicates(self);
     }
 

@@ -1,20 +1,12 @@
 package io.onlink.core.loop;
 
-import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
-import io.onlink.core.mesh.Instance;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
-import io.onlink.core.mesh.Reservations.Held;
-import io.onlink.core.mesh.claim.Lan;
 import io.onlink.core.mesh.claim.LocalClaim;
-import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.linux.model.Dump;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * This class keeps the name, address and subnets that this host advertises through gossip up to date. It also tells new
@@ -50,23 +42,20 @@ final class Advertiser {
         }
         boolean changed = claim.reconsider(members.peers(), complete);
         changed |= claim.answer(context.additions().newcomers().answer(members, claim, adverts, routed, complete, now));
-if (changed) {
+        if (changed) {
             context.memory().claimStore().accept(claim.local());
             context.membership().advertise(claim.now());
         }
     }
 
-
     /** Updates the part of the advertisement that describes this host's links and offers. */
-void follow(Dump dump) {
+    void follow(Dump dump) {
         attach(context.additions().offers().apply(settings.attachment(dump)));
     }
 
-
-
     /** Advertises this attachment in place of the present one. */
- void attach(Attachment attachment) {
-if (claim.attach(attachment)) {
+    void attach(Attachment attachment) {
+        if (claim.attach(attachment)) {
             context.membership().advertise(claim.now());
         }
     }

@@ -1,6 +1,5 @@
 package io.onlink.core.loop;
 
-import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.swim.Lag;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
@@ -81,12 +80,18 @@ public final class Agent {
         PeerEvidence evidence = new PeerEvidence(context);
         MemberTable.Policy policy = new MemberTable.Policy(
                 settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible);
-        this.members = new MemberTable(policy, context.memory().keyProofs(), context.memory().register(), evidence, context.additions().newcomers());
+        this.members = new MemberTable(
+                policy,
+                context.memory().keyProofs(),
+                context.memory().register(),
+                evidence,
+                context.additions().newcomers());
         this.passes = new Passes(settings, self, context, members, evidence);
         this.schedule = new PassSchedule(settings.resync(), random, now);
         List<Advertisement> cached = context.memory().cachedPeers().stream()
-                .filter(advert ->
-                        !advert.name().equals(self.name()) && isCredible(advert) && !context.memory().exclusions().isRemoved(advert))
+                .filter(advert -> !advert.name().equals(self.name())
+                        && isCredible(advert)
+                        && !context.memory().exclusions().isRemoved(advert))
                 .toList();
         members.restore(cached, settings.cachedPeersMaxAge(), now);
         if (members.cached() > 0) {
@@ -119,24 +124,22 @@ public final class Agent {
         }
     }
 
-
-
     /** A last word changes what this host offers, because the whole host shuts down. */
- public interface LastWord {
-   /** Returns the new offers. {@code late} has the gateways that have not answered a liveness probe in time. */
-   Attachment apply(Attachment offered, PeerView view, Set<NodeName> late);
- }
+    public interface LastWord {
+        /** Returns the new offers. {@code late} has the gateways that have not answered a liveness probe in time. */
+        Attachment apply(Attachment offered, PeerView view, Set<NodeName> late);
+    }
 
- /** Advertises this host's last word, and returns whether it changes anything. Call it after {@link #run}. */
- public boolean say(LastWord word) {
-   Attachment before = passes.advertiser.claim.now().attachment();
-   Attachment after = word.apply(before, passes.view(), members.yielding());
-   passes.advertiser.attach(after);
-   return !after.equals(before);
- }
+    /** Advertises this host's last word, and returns whether it changes anything. Call it after {@link #run}. */
+    public boolean say(LastWord word) {
+        Attachment before = passes.advertiser.claim.now().attachment();
+        Attachment after = word.apply(before, passes.view(), members.yielding());
+        passes.advertiser.attach(after);
+        return !after.equals(before);
+    }
 
- /**
- * Records how long the agent's loop took to react to a queued event, or to a timer that expired at {@code due}. The
+    /**
+     * Records how long the agent's loop took to react to a queued event, or to a timer that expired at {@code due}. The
      * waiting time of kernel notifications does not count, because the loop may delay them on purpose.
      */
     private void measureLag(EventQueue.Batch batch, long due) {
@@ -211,7 +214,7 @@ public final class Agent {
 
     /**
      * Updates the list of peers with the results of liveness probes, and with the news that a peer's machine
- * was deleted. Returns whether a peer has changed.
+     * was deleted. Returns whether a peer has changed.
      */
     private boolean takeAnswers(EventQueue.Batch batch, long now) {
         boolean changed = false;
@@ -248,7 +251,8 @@ public final class Agent {
         ReconcileResult result = report.result();
         schedule.passed(
                 result, context.reconciler().dueAt(), passes.view().peers().size(), end);
-        boolean changed = result != null && (!result.applied().isEmpty() || context.reconciler().filterRepaired());
+        boolean changed = result != null
+                && (!result.applied().isEmpty() || context.reconciler().filterRepaired());
         if (backoff.after(trigger == Trigger.NETLINK && changed, report.nanos(), end)) {
             LOG.warn("another program keeps changing Onlink's routes; limiting repairs to one per second"
                     + " ('ip -ts monitor all' shows which program)");

@@ -15,7 +15,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-
 /**
  * The context connects the {@link Agent} to the kernel, to gossip, to the state files and to the features.
  *
@@ -23,8 +22,15 @@ import java.util.function.UnaryOperator;
  * @param askHost sends a liveness probe to a peer's host, and reports the result to {@link EventQueue#answered}
  * @param reports gets the report of each pass, on the loop's thread
  */
-public record AgentContext(Reconciler reconciler, Membership membership, EventQueue events, LongSupplier clock,
-  Consumer<Advertisement> askHost, Consumer<PassReport> reports, Memory memory, Additions additions) {
+public record AgentContext(
+        Reconciler reconciler,
+        Membership membership,
+        EventQueue events,
+        LongSupplier clock,
+        Consumer<Advertisement> askHost,
+        Consumer<PassReport> reports,
+        Memory memory,
+        Additions additions) {
     /**
      * The memory is what outlasts a restart of the agent.
      *
@@ -32,8 +38,13 @@ public record AgentContext(Reconciler reconciler, Membership membership, EventQu
      * @param peerStore saves the peers for the next run
      * @param claimStore saves this host's advertisement, whose generation and seniority the next run needs
      */
-    public record Memory(HostRegister register, Exclusions exclusions, KeyProofs keyProofs, List<Advertisement> cachedPeers,
-      Consumer<List<Advertisement>> peerStore, Consumer<Advertisement> claimStore) {}
+    public record Memory(
+            HostRegister register,
+            Exclusions exclusions,
+            KeyProofs keyProofs,
+            List<Advertisement> cachedPeers,
+            Consumer<List<Advertisement>> peerStore,
+            Consumer<Advertisement> claimStore) {}
 
     /**
      * The additions are what the features contribute to each pass.
@@ -43,5 +54,10 @@ public record AgentContext(Reconciler reconciler, Membership membership, EventQu
      * @param offers completes the part of the advertisement that describes this host's links and offers
      * @param subnetAdvice tells the user what to do if another host owns this host's subnet
      */
-    public record Additions(Supplier<PathFacts> paths, ProbeResults probes, UnaryOperator<Attachment> offers, Newcomers newcomers, String subnetAdvice) {}
+    public record Additions(
+            Supplier<PathFacts> paths,
+            ProbeResults probes,
+            UnaryOperator<Attachment> offers,
+            Newcomers newcomers,
+            String subnetAdvice) {}
 }

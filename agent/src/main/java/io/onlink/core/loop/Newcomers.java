@@ -7,7 +7,6 @@ import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.member.MemberTable;
 import java.util.List;
 
-
 /** A newcomer is a member that wants a subnet. The loop lets this interface answer all newcomers in each pass. */
 public interface Newcomers extends MemberTable.Observer {
     /**
@@ -18,5 +17,11 @@ public interface Newcomers extends MemberTable.Observer {
      * @param complete whether gossip has learned all members
      * @param now the time in nanoseconds of a monotonic clock
      */
-    List<Held> answer(MemberTable members, LocalClaim own, List<Advertisement> adverts, List<Peer> routed, boolean complete, long now);
+    List<Held> answer(
+            MemberTable members,
+            LocalClaim own,
+            List<Advertisement> adverts,
+            List<Peer> routed,
+            boolean complete,
+            long now);
 }

@@ -38,7 +38,7 @@ import java.util.Set;
  * @param httpPort at which it serves metrics on its node IP; 0 if it does not
  * @param site as in {@link Attachment}
  * @param nodeKey empty only in tests of agents without one
- 
+ *
  */
 public record NodeSettings(
         NodeName name,
@@ -60,7 +60,7 @@ public record NodeSettings(
         String version,
         Set<Feature> features,
         int httpPort,
-        
+
         Site site,
         Optional<NodeKeyPair> nodeKey) {
     /**

@@ -1,6 +1,5 @@
 package io.onlink.core.loop;
 
-import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
@@ -31,7 +30,7 @@ final class Passes {
     private final AgentContext context;
     private final MemberTable members;
     private final PeerEvidence last;
-    
+
     private final PeerSelection selection;
     private final Drift drift;
     private final ChangeLog changeLog;
@@ -39,7 +38,7 @@ final class Passes {
 
     // The next three fields are not private, because the class Agent also updates them between reconciliations.
     final Advertiser advertiser;
- final Admission admission;
+    final Admission admission;
     final Adoption adoption = new Adoption();
 
     private Status status = Status.STARTING;
@@ -62,7 +61,8 @@ final class Passes {
         this.members = members;
         this.last = last;
         this.changeLog = new ChangeLog(settings.name());
-        this.advertiser = new Advertiser(settings, self, context, members, context.clock().getAsLong());
+        this.advertiser =
+                new Advertiser(settings, self, context, members, context.clock().getAsLong());
         this.admission = new Admission(self, settings, context, members, advertiser.claim, problems);
         this.selection = new PeerSelection(settings, context, members, admission, adoption);
         this.drift = new Drift(settings.links().tunnel());
@@ -78,7 +78,9 @@ final class Passes {
         long start = context.clock().getAsLong();
         Map<NodeName, Departure> departures = takeDepartures(start);
         boolean adoptionEnds = adoption.endIfDue(
-                context.memory().keyProofs().isPending(), hosts -> admission.isComplete() || members.expelsUnknown(hosts), start);
+                context.memory().keyProofs().isPending(),
+                hosts -> admission.isComplete() || members.expelsUnknown(hosts),
+                start);
         members.due(start).forEach(context.askHost());
         List<Advertisement> adverts = members.claims(start);
         schedule.wants(adverts);
@@ -118,7 +120,9 @@ final class Passes {
         context.reports().accept(report);
         members.dueAbsent(now).forEach(context.askHost());
         ReconcileResult result = report.result();
-        context.memory().keyProofs().afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), now);
+        context.memory()
+                .keyProofs()
+                .afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), now);
     }
 
     private Map<NodeName, Departure> takeDepartures(long now) {
@@ -133,8 +137,12 @@ final class Passes {
     private Outcome reconcile(Trigger trigger, List<Advertisement> adverts, boolean adoptionEnds, long now) {
         ReconcileResult result;
         try {
-            result = context.reconciler().reconcile(
-                    dump -> select(dump, adverts), selection::mayDelete, context.additions().paths().get(), OptionalLong.of(now));
+            result = context.reconciler()
+                    .reconcile(
+                            dump -> select(dump, adverts),
+                            selection::mayDelete,
+                            context.additions().paths().get(),
+                            OptionalLong.of(now));
         } catch (KernelException e) {
             status = statusAfterFailure(e.text());
             return new Outcome(null, List.of(), Optional.empty(), List.of());
@@ -147,7 +155,8 @@ final class Passes {
         List<Change> repairs = intended ? List.of() : drift.repairs(result, newMtu);
         remember(result);
         String reason = repairs.isEmpty() ? trigger.words() : "to undo a change by another program";
-        List<Rejection> rejections = changeLog.pass(reason, result, context.clock().getAsLong());
+        List<Rejection> rejections =
+                changeLog.pass(reason, result, context.clock().getAsLong());
         status = statusAfter(result);
         storePeers();
         return new Outcome(result, repairs, newMtu, rejections);
@@ -242,6 +251,4 @@ final class Passes {
                 && view().absent().equals(members.absentAddresses())
                 && selection.hasDecided(members.claims(now));
     }
-
-
 }

@@ -57,7 +57,9 @@ final class PeerEvidence implements MemberTable.Evidence {
     @Override
     public boolean mustNotReturn(Advertisement host) {
         return context.memory().exclusions().isRemoved(host)
-                || context.memory().exclusions().hasRemovedLately(context.clock().getAsLong())
+                || context.memory()
+                        .exclusions()
+                        .hasRemovedLately(context.clock().getAsLong())
                 || context.memory().keyProofs().isPending();
     }
 }

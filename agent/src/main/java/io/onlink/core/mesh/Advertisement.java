@@ -70,12 +70,16 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
     }
 
     /** Returns whether the host forwards to a network outside the overlay. */
- public boolean isGateway() { return !attachment().lans().isEmpty(); }
+    public boolean isGateway() {
+        return !attachment().lans().isEmpty();
+    }
 
- /** Returns whether the node IP belongs to a private network, so that a host in another one may have it too. */
- public boolean hasAmbiguousNodeIp() { return attachment().site().nat().isPresent(); }
+    /** Returns whether the node IP belongs to a private network, so that a host in another one may have it too. */
+    public boolean hasAmbiguousNodeIp() {
+        return attachment().site().nat().isPresent();
+    }
 
- public boolean isEphemeral() {
+    public boolean isEphemeral() {
         return features().contains(Feature.EPHEMERAL);
     }
 

@@ -45,9 +45,11 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
     }
 
     /** Returns a copy for a Node of this Kubernetes cluster. */
- public Attachment inCluster(int id) { return new Attachment(lans, mtu, httpPort, id, site, instances); }
+    public Attachment inCluster(int id) {
+        return new Attachment(lans, mtu, httpPort, id, site, instances);
+    }
 
- /** The same with other instances. */
+    /** The same with other instances. */
     public Attachment offering(List<Instance> others) {
         return new Attachment(lans, mtu, httpPort, cluster, site, others);
     }

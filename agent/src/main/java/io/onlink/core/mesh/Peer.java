@@ -47,11 +47,19 @@ public record Peer(
     }
 
     /** Returns the peer that has sent {@code advert} and owns {@code subnets}, as the host {@code self} sees it. */
- public static Peer of(Advertisement advert, List<Prefix> subnets, Advertisement self) {
-   return new Peer(advert.name(), advert.nodeIp(), subnets, 0, advert.features(), advert.attachment().mtu(), List.of(), SharedNat.between(self, advert));
- }
+    public static Peer of(Advertisement advert, List<Prefix> subnets, Advertisement self) {
+        return new Peer(
+                advert.name(),
+                advert.nodeIp(),
+                subnets,
+                0,
+                advert.features(),
+                advert.attachment().mtu(),
+                List.of(),
+                SharedNat.between(self, advert));
+    }
 
- /** A neighbour counts as not behind NAT, because this host reaches it at its private address. */
+    /** A neighbour counts as not behind NAT, because this host reaches it at its private address. */
     public HostAddress hostAddress() {
         return nat.there().map(ip -> HostAddress.behindNat(ip, subnets)).orElseGet(() -> HostAddress.of(nodeIp));
     }

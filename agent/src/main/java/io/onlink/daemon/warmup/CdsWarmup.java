@@ -10,7 +10,6 @@ import io.onlink.cli.OnlinkCommand;
 import io.onlink.command.client.ControlClient;
 import io.onlink.daemon.Daemon;
 import io.onlink.daemon.Platform;
-import io.onlink.daemon.Startup;
 import io.onlink.extension.AgentParts;
 import io.onlink.extension.Extension;
 import io.onlink.extension.HostParts;
@@ -175,8 +174,9 @@ public final class CdsWarmup {
             "--run-dir=" + own,
             "--state-dir=" + own
         };
-        OnlinkCommand command = new OnlinkCommand(
-                config -> new Daemon(config, build, dryRun(Ipv4.parse(nodeIp), Prefix.parse(subnet)), Features.all(), false).run());
+        OnlinkCommand command = new OnlinkCommand(config -> new Daemon(
+                        config, build, dryRun(Ipv4.parse(nodeIp), Prefix.parse(subnet)), Features.all(), false)
+                .run());
         Thread thread = Worker.thread("warmup-" + number, () -> command.run(arguments, Map.of()));
         thread.start();
         return thread;

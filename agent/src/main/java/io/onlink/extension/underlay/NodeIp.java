@@ -9,13 +9,12 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.util.Optional;
 
-
 /** Commands find this host's node IP with this class, because they cannot rely on a running agent. */
 public final class NodeIp {
     /** This address is reserved for documentation (RFC 5737), so the route to it is the default route. */
     public static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.1");
 
- private NodeIp() {}
+    private NodeIp() {}
 
     /** Returns this host's underlay address, as configured or as the agent would detect it from the kernel's routes. */
     public static Optional<Ipv4> of(Config config) throws ExitException {

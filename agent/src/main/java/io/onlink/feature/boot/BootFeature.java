@@ -9,27 +9,25 @@ import io.onlink.linux.model.KernelException;
 import java.util.List;
 import java.util.Optional;
 
-
 /** At boot, the workloads get their bridge, access rules and masquerading, even if the agent does not start. */
 public final class BootFeature implements Extension {
-/** The warning stays when the agent restarts within its process, so that a user can still see it. */
- private Optional<AccessGap> gap = Optional.empty();
+    /** The warning stays when the agent restarts within its process, so that a user can still see it. */
+    private Optional<AccessGap> gap = Optional.empty();
 
-@Override
-public List<Command> commands() {
-return BridgeCommand.COMMANDS;
-}
+    @Override
+    public List<Command> commands() {
+        return BridgeCommand.COMMANDS;
+    }
 
-@Override
-public void open(AgentParts agent) throws KernelException {
-gap = gap.isPresent() ? gap : AccessGap.find(agent.config());
- gap.ifPresent(agent::add);
-}
+    @Override
+    public void open(AgentParts agent) throws KernelException {
+        gap = gap.isPresent() ? gap : AccessGap.find(agent.config());
+        gap.ifPresent(agent::add);
+    }
 
-@Override
-public void prepare(AgentParts agent, HostParts host) {
-BootSettings.keep(agent.config(), host.links().subnets(), host.disk());
- agent.add(EarlyWorkloads.keeper(agent.config(), host.links().subnets(), host.disk()));
-}
-
+    @Override
+    public void prepare(AgentParts agent, HostParts host) {
+        BootSettings.keep(agent.config(), host.links().subnets(), host.disk());
+        agent.add(EarlyWorkloads.keeper(agent.config(), host.links().subnets(), host.disk()));
+    }
 }

@@ -9,17 +9,22 @@ import io.onlink.feature.guard.PacketGuard;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 
-
 /** Carriers are the other ways to a peer, such as IPIP in UDP, GRE, WireGuard and relays. */
 public final class CarrierFeature implements Extension {
 
-@Override
-public void prepare(AgentParts agent, HostParts host) throws ExitException, KernelException {
-boolean guarded = agent.subsystems().get(PacketGuard.class).coversCarriers();
- CarrierSetup setup = new CarrierSetup(agent.config(), host.kernel(), host.linux());
- Carriers carriers = agent.subsystems().provide(setup.carriers(host.links(), guarded, host.nodeKey().wireGuard(), host.linux().neighbours()));
- agent.add(new CarrierReport(carriers, System::nanoTime, agent.history()));
- if (setup.waitsForUdp(guarded)) { agent.add(new UdpModule(LinuxKernel::hasUdpPortsNow, agent.restart())); }
-}
-
+    @Override
+    public void prepare(AgentParts agent, HostParts host) throws ExitException, KernelException {
+        boolean guarded = agent.subsystems().get(PacketGuard.class).coversCarriers();
+        CarrierSetup setup = new CarrierSetup(agent.config(), host.kernel(), host.linux());
+        Carriers carriers = agent.subsystems()
+                .provide(setup.carriers(
+                        host.links(),
+                        guarded,
+                        host.nodeKey().wireGuard(),
+                        host.linux().neighbours()));
+        agent.add(new CarrierReport(carriers, System::nanoTime, agent.history()));
+        if (setup.waitsForUdp(guarded)) {
+            agent.add(new UdpModule(LinuxKernel::hasUdpPortsNow, agent.restart()));
+        }
+    }
 }

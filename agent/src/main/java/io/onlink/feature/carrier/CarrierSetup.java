@@ -17,7 +17,6 @@ import io.onlink.linux.model.Neighbours;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.util.Optional;
 
-
 /** The set-up finds the carriers that this host can use. It changes the kernel only through {@code kernel}. */
 public record CarrierSetup(Config config, Kernel kernel, LinuxKernel linux) {
     /**

@@ -21,37 +21,36 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 
-
 /** IPsec encrypts the tunnels, with keys that each pair of agents agrees on. */
 public final class EncryptionFeature implements Extension {
 
-@Override
-public List<Command> commands() {
-return RekeyCommand.COMMANDS;
-}
+    @Override
+    public List<Command> commands() {
+        return RekeyCommand.COMMANDS;
+    }
 
-@Override
-public List<Endpoint> pages(Config config, Subsystems parts, Supplier<NodeStatus> status) {
-return List.of(new Endpoint("POST", "/v1/rekey", false, () -> rekey(parts, status)));
-}
+    @Override
+    public List<Endpoint> pages(Config config, Subsystems parts, Supplier<NodeStatus> status) {
+        return List.of(new Endpoint("POST", "/v1/rekey", false, () -> rekey(parts, status)));
+    }
 
-@Override
-public void prepare(AgentParts agent, HostParts host) throws ExitException, KernelException, IOException {
-Subsystems parts = agent.subsystems();
- Encryption.Support support = parts.get(Encryption.Support.class).with(parts.get(Carriers.class).features());
- Encryption.Loop loop = new Encryption.Loop(
-   pairs -> parts.find(PathSubsystem.class).ifPresent(paths -> paths.esp(pairs)),
-   () -> agent.alive().accept("the encryption thread"),
-   () -> host.keyProofs().isPending() || host.exclusions().hasRemovedLately(System.nanoTime()),
-   parts.find(Xfrm.PolicyListener.class).orElse(() -> {}));
- Encryption encryption = agent.add(new Encryption(agent.config(), host.links(), support, loop, agent.history()));
- parts.protect(Subsystems.Stage.ENCRYPTION, encryption.protections());
-}
+    @Override
+    public void prepare(AgentParts agent, HostParts host) throws ExitException, KernelException, IOException {
+        Subsystems parts = agent.subsystems();
+        Encryption.Support support = parts.get(Encryption.Support.class)
+                .with(parts.get(Carriers.class).features());
+        Encryption.Loop loop = new Encryption.Loop(
+                pairs -> parts.find(PathSubsystem.class).ifPresent(paths -> paths.esp(pairs)),
+                () -> agent.alive().accept("the encryption thread"),
+                () -> host.keyProofs().isPending() || host.exclusions().hasRemovedLately(System.nanoTime()),
+                parts.find(Xfrm.PolicyListener.class).orElse(() -> {}));
+        Encryption encryption = agent.add(new Encryption(agent.config(), host.links(), support, loop, agent.history()));
+        parts.protect(Subsystems.Stage.ENCRYPTION, encryption.protections());
+    }
 
     /** The status is 202 if the old keys of a pair stay in use, because only both agents together can replace them. */
     private static Response rekey(Subsystems parts, Supplier<NodeStatus> status) {
-        Response started = parts
-                .find(Encryption.class)
+        Response started = parts.find(Encryption.class)
                 .map(Encryption::rekey)
                 .orElse(Response.text(503, "the agent is starting; try again"));
         List<String> silent = status.get().peers().stream()
@@ -65,5 +64,4 @@ Subsystems parts = agent.subsystems();
         return Response.text(
                 202, "the old keys stay in use with " + Problem.some(silent) + " until the agent there answers again");
     }
-
 }

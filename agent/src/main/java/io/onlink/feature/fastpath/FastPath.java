@@ -354,10 +354,14 @@ public final class FastPath implements Subsystem, Protection, PacketGuard.Shortc
         }
     }
 
-@Override
- public void explain(PeerStatus peer, PeerStatus.Route route, Map<String, Object> facts) { facts.put("fast", reason(peer, route)); }
+    @Override
+    public void explain(PeerStatus peer, PeerStatus.Route route, Map<String, Object> facts) {
+        facts.put("fast", reason(peer, route));
+    }
 
- /** No lease may outlast the routes. */
- @Override
- public void beforeLeave() { close(); }
+    /** No lease may outlast the routes. */
+    @Override
+    public void beforeLeave() {
+        close();
+    }
 }

@@ -124,26 +124,27 @@ public final class Authority implements ClaimPolicy.Approver {
         if (advert.isBehindSharedNat()
                 && grant.node().equals(advert.name().text())
                 && !grant.nodeIps().contains(advert.publicIp())) {
-            return ClaimPolicy.refused(advert, Reason.GRANT_EXCEEDED, "the grant lacks the placeholder of " + advert.address());
+            return ClaimPolicy.refused(
+                    advert, Reason.GRANT_EXCEEDED, "the grant lacks the placeholder of " + advert.address());
         }
         String excess = grant.excess(advert.name().text(), advert.nodeIp(), advert.subnets(), advert.key());
         excess = excess.isEmpty() ? grant.excess(advert.name().text(), advert.publicIp(), List.of()) : excess;
         return excess.isEmpty() ? Optional.empty() : ClaimPolicy.refused(advert, Reason.GRANT_EXCEEDED, excess);
     }
 
- @Override
- public boolean allows(Advertisement advert, Prefix prefix) {
-   Grant grant = verify(advert.grant()).grant();
-   return grant != null && grant.subnets().stream().anyMatch(granted -> granted.contains(prefix));
- }
+    @Override
+    public boolean allows(Advertisement advert, Prefix prefix) {
+        Grant grant = verify(advert.grant()).grant();
+        return grant != null && grant.subnets().stream().anyMatch(granted -> granted.contains(prefix));
+    }
 
- @Override
- public boolean namesKey(Advertisement advert) {
-   Grant grant = verify(advert.grant()).grant();
-   return grant != null && grant.nodeKey().isPresent();
- }
+    @Override
+    public boolean namesKey(Advertisement advert) {
+        Grant grant = verify(advert.grant()).grant();
+        return grant != null && grant.nodeKey().isPresent();
+    }
 
- /** Whether {@code approval} is the result of {@link AuthorityKey#approve}. Accepts any text. Any thread. */
+    /** Whether {@code approval} is the result of {@link AuthorityKey#approve}. Accepts any text. Any thread. */
     public boolean approves(String statement, String approval) {
         return approval.matches("[0-9a-f]{128}")
                 && keys.stream()

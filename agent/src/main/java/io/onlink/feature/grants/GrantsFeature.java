@@ -12,19 +12,21 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
 
-
 /** An authority signs what each host may claim, and join tokens let new hosts invite themselves. */
 public final class GrantsFeature implements Extension {
 
-@Override
-public List<Command> commands() {
-return Stream.concat(GrantCommands.COMMANDS.stream(), TokenCommands.COMMANDS.stream()).toList();
-}
+    @Override
+    public List<Command> commands() {
+        return Stream.concat(GrantCommands.COMMANDS.stream(), TokenCommands.COMMANDS.stream())
+                .toList();
+    }
 
-@Override
-public void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {
-agent.add(new TokenReport(agent.config().stateDir(), InstantSource.system()));
- agent.subsystems().get(GrantFiles.class).authority().ifPresent(authority -> agent.add(new GrantReport(agent.config(), authority, self)));
-}
-
+    @Override
+    public void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {
+        agent.add(new TokenReport(agent.config().stateDir(), InstantSource.system()));
+        agent.subsystems()
+                .get(GrantFiles.class)
+                .authority()
+                .ifPresent(authority -> agent.add(new GrantReport(agent.config(), authority, self)));
+    }
 }

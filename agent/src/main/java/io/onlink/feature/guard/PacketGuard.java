@@ -336,9 +336,9 @@ public final class PacketGuard implements Subsystem, GuardReadings {
         }
     }
 
-/** Packets on a shortcut skip the guard, so the shortcut counts them itself. */
- public interface Shortcut {
- /** Returns the traffic with each peer, by node IP. */
- Map<Ipv4, GuardCounts.Traffic> traffic();
- }
+    /** Packets on a shortcut skip the guard, so the shortcut counts them itself. */
+    public interface Shortcut {
+        /** Returns the traffic with each peer, by node IP. */
+        Map<Ipv4, GuardCounts.Traffic> traffic();
+    }
 }

@@ -333,6 +333,8 @@ public final class Cluster implements Subsystem {
         }
     }
 
-@Override
- public Attachment offer(Attachment attachment) { return attachment.inCluster(id); }
+    @Override
+    public Attachment offer(Attachment attachment) {
+        return attachment.inCluster(id);
+    }
 }

@@ -100,15 +100,20 @@ public final class LanReport implements Subsystem {
         problems.current().forEach(to::problem);
     }
 
-/** Leaves each LAN to its other gateways, unless none of them works. */
- @Override
- public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
-   Set<NodeName> unfit = new HashSet<>(late);
-   unfit.add(new NodeName(config.nodeName()));
-   List<Prefix> moved = view.lans().stream().filter(lan -> lan.use() != Lan.Use.INVALID && !unfit.containsAll(lan.gateways())).map(Lan::prefix).filter(offered.lans()::contains).toList();
-   if (!moved.isEmpty()) {
-     LoggerFactory.getLogger(LanReport.class).info("this host shuts down, and leaves {} to the other gateways", Prefix.joined(moved));
-   }
-   return offered.without(moved);
- }
+    /** Leaves each LAN to its other gateways, unless none of them works. */
+    @Override
+    public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
+        Set<NodeName> unfit = new HashSet<>(late);
+        unfit.add(new NodeName(config.nodeName()));
+        List<Prefix> moved = view.lans().stream()
+                .filter(lan -> lan.use() != Lan.Use.INVALID && !unfit.containsAll(lan.gateways()))
+                .map(Lan::prefix)
+                .filter(offered.lans()::contains)
+                .toList();
+        if (!moved.isEmpty()) {
+            LoggerFactory.getLogger(LanReport.class)
+                    .info("this host shuts down, and leaves {} to the other gateways", Prefix.joined(moved));
+        }
+        return offered.without(moved);
+    }
 }

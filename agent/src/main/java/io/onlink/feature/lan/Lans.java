@@ -38,17 +38,27 @@ public final class Lans {
     }
 
     /** Returns the rule of a host that routes to the LANs inside these ranges. */
- public static ClaimPolicy.Networks accepting(List<Prefix> ranges) { return new Rule(List.copyOf(ranges)); }
+    public static ClaimPolicy.Networks accepting(List<Prefix> ranges) {
+        return new Rule(List.copyOf(ranges));
+    }
 
- private record Rule(List<Prefix> accepted) implements ClaimPolicy.Networks {
-   @Override
-   public PeerView add(PeerView view, LocalConstraints here, List<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
-     return Lans.add(view, here, adverts, advertised);
-   }
- }
+    private record Rule(List<Prefix> accepted) implements ClaimPolicy.Networks {
+        @Override
+        public PeerView add(
+                PeerView view,
+                LocalConstraints here,
+                List<Advertisement> adverts,
+                UnaryOperator<Advertisement> advertised) {
+            return Lans.add(view, here, adverts, advertised);
+        }
+    }
 
- /** A silent gateway keeps its rank, because it forwards without its agent, and a change would end connections. */
- private static PeerView add(PeerView view, LocalConstraints here, List<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
+    /** A silent gateway keeps its rank, because it forwards without its agent, and a change would end connections. */
+    private static PeerView add(
+            PeerView view,
+            LocalConstraints here,
+            List<Advertisement> adverts,
+            UnaryOperator<Advertisement> advertised) {
         List<Advertisement> offering = adverts.stream()
                 .filter(advert -> !advert.attachment().lans().isEmpty()
                         && here.rules().refuse(advert).isEmpty())
@@ -86,12 +96,14 @@ public final class Lans {
     }
 
     /** A host may offer a LAN that is no part of the overlay, and that its grant covers. */
- static boolean mayOffer(ClaimPolicy rules, Advertisement advert, Prefix lan) {
-   return lan.base().isUnicast() && lan.last().isUnicast() && rules.overlay().stream().noneMatch(lan::overlaps)
-     && (rules.approver().isEmpty() || rules.approver().get().allows(advert, lan));
- }
+    static boolean mayOffer(ClaimPolicy rules, Advertisement advert, Prefix lan) {
+        return lan.base().isUnicast()
+                && lan.last().isUnicast()
+                && rules.overlay().stream().noneMatch(lan::overlaps)
+                && (rules.approver().isEmpty() || rules.approver().get().allows(advert, lan));
+    }
 
- private PeerView route(PeerView view, NavigableSet<Ip> underlay) {
+    private PeerView route(PeerView view, NavigableSet<Ip> underlay) {
         Map<NodeName, List<Prefix>> routes = new HashMap<>();
         offers.forEach((prefix, gateways) -> {
             Lan lan = new Lan(prefix, gateways, use(prefix));

@@ -2,8 +2,8 @@ package io.onlink.feature.nat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
-import io.onlink.feature.nat.NatProbe.Sighting;
 import io.onlink.core.mesh.Site;
+import io.onlink.feature.nat.NatProbe.Sighting;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;

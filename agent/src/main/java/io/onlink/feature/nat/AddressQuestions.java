@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-
 /** Agents ask each other from which address their packets come. This class does both parts for one run of gossip. */
 public final class AddressQuestions implements GossipSockets.Observer {
     private final GossipSockets sockets;
@@ -42,7 +41,8 @@ public final class AddressQuestions implements GossipSockets.Observer {
     void check(Membership membership, Consumer<Optional<AddressCheck.Finding>> result) {
         sockets.execute(() -> {
             GossipSettings settings = sockets.settings();
-            AddressCheck started = new AddressCheck(settings.advertised(), settings.site(), new Witnesses(settings, sockets, membership), result);
+            AddressCheck started = new AddressCheck(
+                    settings.advertised(), settings.site(), new Witnesses(settings, sockets, membership), result);
             check = started;
             sockets.handle(FrameType.SEEN, (from, boot, payload) -> {
                 NatProbe.decode(from, payload).ifPresent(started::answer);
@@ -62,7 +62,8 @@ public final class AddressQuestions implements GossipSockets.Observer {
     public void asked(Contact from, byte[] payload) {
         NatProbe.answers(from, sockets.settings().site()).forEach(answer -> sockets.send(from, FrameType.SEEN, answer));
         if (payload.length == Integer.BYTES) {
-            adviser.advise(from.ip(), Ip.of(payload).v4()).ifPresent(advice -> sockets.send(from, FrameType.ADVICE, advice.encode()));
+            adviser.advise(from.ip(), Ip.of(payload).v4())
+                    .ifPresent(advice -> sockets.send(from, FrameType.ADVICE, advice.encode()));
         }
     }
 }

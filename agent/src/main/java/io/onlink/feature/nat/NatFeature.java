@@ -8,21 +8,22 @@ import io.onlink.extension.Extension;
 import io.onlink.extension.HostParts;
 import java.util.Optional;
 
-
 /** Hosts behind NAT learn their public address from the members, and keep their mappings open. */
 public final class NatFeature implements Extension {
 
-@Override
-public void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {
-agent.add(new NatHosts(self, agent.config().tunnel(), gossip, agent.history()));
-}
+    @Override
+    public void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {
+        agent.add(new NatHosts(self, agent.config().tunnel(), gossip, agent.history()));
+    }
 
-@Override
-public void connect(AgentParts agent, GossipSockets sockets, GossipDriver gossip) {
-Optional<NatHosts> hosts = agent.subsystems().find(NatHosts.class);
- AddressQuestions questions = AddressQuestions.answerAt(sockets, hosts.isPresent() ? hosts.get()::advise : AddressQuestions.Adviser.NONE);
- PublicAddress address = agent.subsystems().get(PublicAddress.class);
- if (address.needsCheck()) { questions.check(gossip, address::found); }
-}
-
+    @Override
+    public void connect(AgentParts agent, GossipSockets sockets, GossipDriver gossip) {
+        Optional<NatHosts> hosts = agent.subsystems().find(NatHosts.class);
+        AddressQuestions questions = AddressQuestions.answerAt(
+                sockets, hosts.isPresent() ? hosts.get()::advise : AddressQuestions.Adviser.NONE);
+        PublicAddress address = agent.subsystems().get(PublicAddress.class);
+        if (address.needsCheck()) {
+            questions.check(gossip, address::found);
+        }
+    }
 }

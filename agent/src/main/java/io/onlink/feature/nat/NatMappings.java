@@ -66,38 +66,46 @@ public final class NatMappings implements Addressing {
     private List<Advertisement> kept = List.of();
 
     private int turn;
- private Consumer<Advertisement> keepAlive = member -> {};
+    private Consumer<Advertisement> keepAlive = member -> {};
 
     /** {@code runs} gives the localized advertisement of the present member with a boot id. */
     public NatMappings(Advertisement self, LongFunction<Optional<Advertisement>> runs, LongSupplier clock) {
- this.self = self;
- this.near = new PrivateAddresses(self.attachment().site());
-this.runs = runs;
+        this.self = self;
+        this.near = new PrivateAddresses(self.attachment().site());
+        this.runs = runs;
         this.clock = clock;
     }
 
     @Override
- public void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay) {
-   keepAlive = ping;
-   if (self.isBehindSharedNat()) { keepMappings(io, overloadDelay); }
- }
+    public void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay) {
+        keepAlive = ping;
+        if (self.isBehindSharedNat()) {
+            keepMappings(io, overloadDelay);
+        }
+    }
 
- private void keepMappings(GossipIo io, LongSupplier overloadDelay) {
-   nextRound().forEach(keepAlive);
-   var unused = io.schedule(() -> keepMappings(io, overloadDelay), untilNextRound(overloadDelay.getAsLong()));
- }
+    private void keepMappings(GossipIo io, LongSupplier overloadDelay) {
+        nextRound().forEach(keepAlive);
+        var unused = io.schedule(() -> keepMappings(io, overloadDelay), untilNextRound(overloadDelay.getAsLong()));
+    }
 
- @Override
- public void members(List<Advertisement> alive) { update(alive).forEach(keepAlive); }
+    @Override
+    public void members(List<Advertisement> alive) {
+        update(alive).forEach(keepAlive);
+    }
 
- @Override
- public Contact nearest(Contact member) { return near.of(member); }
+    @Override
+    public Contact nearest(Contact member) {
+        return near.of(member);
+    }
 
- @Override
- public boolean needsAdvertisement(Contact member) { return self.isBehindSharedNat() || Placeholder.RANGE.contains(member.ip()); }
+    @Override
+    public boolean needsAdvertisement(Contact member) {
+        return self.isBehindSharedNat() || Placeholder.RANGE.contains(member.ip());
+    }
 
- @Override
- public Advertisement learn(Advertisement advert) {
+    @Override
+    public Advertisement learn(Advertisement advert) {
         // Version 0.3.0 stores its peers without the feature.
         if (advert.isBehindSharedNat()
                 || (Placeholder.RANGE.contains(advert.publicIp())
@@ -111,12 +119,12 @@ this.runs = runs;
     }
 
     @Override
- public boolean isPlaceholder(Contact place) {
+    public boolean isPlaceholder(Contact place) {
         return placeholders.contains(place.ip());
     }
 
     @Override
- public synchronized void heard(Contact from) {
+    public synchronized void heard(Contact from) {
         long now = clock.getAsLong();
         sources.remove(from.boot());
         sources.put(from.boot(), new Source(from, now));
@@ -130,17 +138,16 @@ this.runs = runs;
     }
 
     @Override
- public synchronized Optional<Contact> source(long boot) {
+    public synchronized Optional<Contact> source(long boot) {
         return Optional.ofNullable(sources.get(boot))
                 .filter(source -> clock.getAsLong() - source.at < LIFETIME)
                 .map(Source::from);
     }
 
     @Override
- public
-    Optional<Contact> of(Contact member) {
+    public Optional<Contact> of(Contact member) {
         boolean inRange = Placeholder.RANGE.contains(member.ip());
- if (member.boot() == 0 || !needsAdvertisement(member)) {
+        if (member.boot() == 0 || !needsAdvertisement(member)) {
             return Optional.of(near.of(member)).filter(place -> !isPlaceholder(place));
         }
         Advertisement advert = runs.apply(member.boot()).orElse(null);
@@ -152,9 +159,8 @@ this.runs = runs;
     }
 
     /** The same for the address that a member has signed. No other member can change it, unless it is a placeholder. */
-@Override
- public
-    Optional<Contact> signed(Advertisement advert) {
+    @Override
+    public Optional<Contact> signed(Advertisement advert) {
         return of(advert, new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()));
     }
 
@@ -172,9 +178,8 @@ this.runs = runs;
     }
 
     /** Whether this run has to open the connections for long frames. Ask after {@link #of}. */
-@Override
- public
-    boolean callsBack(long boot) {
+    @Override
+    public boolean callsBack(long boot) {
         return translated.contains(boot);
     }
 
@@ -184,9 +189,11 @@ this.runs = runs;
             return List.of();
         }
         List<Advertisement> outside = alive.stream()
-                .filter(advert -> !advert.isBehindSharedNat() && !advert.subnets().isEmpty())
+                .filter(advert ->
+                        !advert.isBehindSharedNat() && !advert.subnets().isEmpty())
                 .toList();
-        boolean anyPublic = outside.stream().anyMatch(advert -> advert.publicIp().isPublic());
+        boolean anyPublic =
+                outside.stream().anyMatch(advert -> advert.publicIp().isPublic());
         Set<Long> before = kept.stream().map(Advertisement::boot).collect(Collectors.toSet());
         kept = outside.stream()
                 .filter(advert -> !anyPublic || advert.publicIp().isPublic())
@@ -222,9 +229,8 @@ this.runs = runs;
     }
 
     /** The boot ids of the members that reach all hosts behind shared NAT. The member that was heard last is first. */
-@Override
- public
-    synchronized List<Long> helpers() {
+    @Override
+    public synchronized List<Long> helpers() {
         long now = clock.getAsLong();
         return kept.stream()
                 .filter(NatMappings::canHelp)

@@ -2,7 +2,6 @@ package io.onlink.feature.nat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Ipv4;
-import io.onlink.feature.nat.AddressCheck.Finding;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.status.Code;
@@ -10,6 +9,7 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.grants.GrantAdvice;
+import io.onlink.feature.nat.AddressCheck.Finding;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import java.time.Duration;

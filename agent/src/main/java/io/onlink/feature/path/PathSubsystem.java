@@ -332,7 +332,9 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
         }
     }
 
-/** Stops the probes, because no IPsec policy would match them once the routes are gone. */
- @Override
- public void beforeLeave() { close(); }
+    /** Stops the probes, because no IPsec policy would match them once the routes are gone. */
+    @Override
+    public void beforeLeave() {
+        close();
+    }
 }

@@ -225,7 +225,8 @@ public final class Paths implements ProbeResults {
 
     private List<Prefix> addressesIfAbsent(Advertisement advert) {
         return absent.stream()
-                .filter(host -> host.name().equals(advert.name()) && host.nodeIp().equals(advert.nodeIp()))
+                .filter(host ->
+                        host.name().equals(advert.name()) && host.nodeIp().equals(advert.nodeIp()))
                 .flatMap(host -> host.subnets().stream())
                 .toList();
     }
@@ -233,8 +234,8 @@ public final class Paths implements ProbeResults {
     /** See {@link TunnelQuestions#ends}. */
     Optional<TunnelQuestions.Ends> ends(Advertisement advert) {
         return Optional.ofNullable(families.get(Family.IPV4))
-                .flatMap(ipv4 ->
-                        ipv4.addresses(advert, addressesIfAbsent(advert)).stream().findFirst())
+                .flatMap(ipv4 -> ipv4.addresses(advert, addressesIfAbsent(advert)).stream()
+                        .findFirst())
                 .map(there -> new TunnelQuestions.Ends(settings.self().address().orElseThrow(), there.v4()));
     }
 
@@ -269,8 +270,9 @@ public final class Paths implements ProbeResults {
             }
         }
         news.missingReplies()
-                .forEach(name ->
-                        peers.named(name).flatMap(PeerEntry::agent).ifPresent(advert -> io.tell(advert, FrameType.HEARD)));
+                .forEach(name -> peers.named(name)
+                        .flatMap(PeerEntry::agent)
+                        .ifPresent(advert -> io.tell(advert, FrameType.HEARD)));
         for (NodeName name : news.failed()) {
             offerSoon(now);
             peers.named(name)

@@ -223,6 +223,8 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         stop();
     }
 
-@Override
- public boolean isBusy() { return !isIdle(); }
+    @Override
+    public boolean isBusy() {
+        return !isIdle();
+    }
 }

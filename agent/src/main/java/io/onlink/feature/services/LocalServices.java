@@ -96,18 +96,18 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /**
- * Sets how the agent begins a new run after many changes.
- *
- * @param isIdle tells whether a restart would interrupt nothing, such as a change of the mesh key
- */
- synchronized void restartBy(BooleanSupplier isIdle, Runnable restart) {
-   mayRestart = isIdle;
-   newRun = restart;
- }
+     * Sets how the agent begins a new run after many changes.
+     *
+     * @param isIdle tells whether a restart would interrupt nothing, such as a change of the mesh key
+     */
+    synchronized void restartBy(BooleanSupplier isIdle, Runnable restart) {
+        mayRestart = isIdle;
+        newRun = restart;
+    }
 
- /** Reads the instances, and then keeps following them. {@code first} is this run's first advertisement. */
- synchronized void start(Advertisement first) {
-fitting = instances -> AdvertisementCodec.fitting(first, config.lans(), instances);
+    /** Reads the instances, and then keeps following them. {@code first} is this run's first advertisement. */
+    synchronized void start(Advertisement first) {
+        fitting = instances -> AdvertisementCodec.fitting(first, config.lans(), instances);
         sightings = Sighting.of(config, subnets, Sighting.read(config));
         singles.resume(
                 seen(Sighting.Kind.SINGLE),

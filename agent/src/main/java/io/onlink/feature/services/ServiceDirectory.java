@@ -45,7 +45,8 @@ record ServiceDirectory(
         List<Listing> all = Stream.concat(
                         own.stream(),
                         adverts.stream()
-                                .filter(advert -> !advert.attachment().instances().isEmpty())
+                                .filter(advert ->
+                                        !advert.attachment().instances().isEmpty())
                                 .sorted(Comparator.comparing(Advertisement::name))
                                 .flatMap(this::offers))
                 .toList();

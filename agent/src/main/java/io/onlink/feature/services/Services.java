@@ -44,20 +44,24 @@ public final class Services implements Subsystem {
     }
 
     @Override
- public void begin(Advertisement first) { local.start(first); }
+    public void begin(Advertisement first) {
+        local.start(first);
+    }
 
- @Override
- public Attachment offer(Attachment attachment) { return attachment.offering(local.offered()); }
+    @Override
+    public Attachment offer(Attachment attachment) {
+        return attachment.offering(local.offered());
+    }
 
- /** Without the setting dns, no unit has drained this host. */
- @Override
- public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
-   var unused = local.drainUntilRestart();
-   return offer(offered);
- }
+    /** Without the setting dns, no unit has drained this host. */
+    @Override
+    public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
+        var unused = local.drainUntilRestart();
+        return offer(offered);
+    }
 
- @Override
- public void afterPass(PassReport report) {
+    @Override
+    public void afterPass(PassReport report) {
         ServiceDirectory mesh = new ServiceDirectory(
                 config,
                 report.status().view(),

@@ -23,35 +23,41 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-
 /** Hosts offer services, and the name servers of all hosts answer with their healthy instances. */
 public final class ServicesFeature implements Extension {
 
-@Override
-public List<Command> commands() {
-return Stream.concat(ServiceCommands.COMMANDS.stream(), ContainersCommand.COMMANDS.stream()).toList();
-}
+    @Override
+    public List<Command> commands() {
+        return Stream.concat(ServiceCommands.COMMANDS.stream(), ContainersCommand.COMMANDS.stream())
+                .toList();
+    }
 
-@Override
-public List<Ip> lookUp(AgentClient agent, String name) {
-String service = ServiceNames.withoutDomain(name);
- if (!ServiceNames.isName(service)) { return List.of(); }
- List<Ip> instances = new ServicesClient(agent).instances(service);
- return instances.isEmpty() || agent.knowsHost(name) ? List.of() : instances;
-}
+    @Override
+    public List<Ip> lookUp(AgentClient agent, String name) {
+        String service = ServiceNames.withoutDomain(name);
+        if (!ServiceNames.isName(service)) {
+            return List.of();
+        }
+        List<Ip> instances = new ServicesClient(agent).instances(service);
+        return instances.isEmpty() || agent.knowsHost(name) ? List.of() : instances;
+    }
 
-@Override
-public List<Endpoint> pages(Config config, Subsystems parts, Supplier<NodeStatus> status) {
-return ServicesPage.endpoints(() -> parts.find(Services.class));
-}
+    @Override
+    public List<Endpoint> pages(Config config, Subsystems parts, Supplier<NodeStatus> status) {
+        return ServicesPage.endpoints(() -> parts.find(Services.class));
+    }
 
-@Override
-public void prepare(AgentParts agent, HostParts host) {
-ListFile<String> drained = ListFile.drained(host.disk());
- Services services = agent.add(new Services(agent.config(), host.links().subnets(), new Stored<>(drained.last(), drained::keepNow), agent.events()::pathsChanged));
- services.local().restartBy(() -> agent.subsystems().all().stream().noneMatch(Subsystem::isBusy), agent.restart());
- agent.subsystems().provide(new AccessControl.Instances(services.local()::running));
- agent.subsystems().provide(new NameService.ServiceAnswers(services::hostsFile));
-}
-
+    @Override
+    public void prepare(AgentParts agent, HostParts host) {
+        ListFile<String> drained = ListFile.drained(host.disk());
+        Services services = agent.add(new Services(
+                agent.config(),
+                host.links().subnets(),
+                new Stored<>(drained.last(), drained::keepNow),
+                agent.events()::pathsChanged));
+        services.local()
+                .restartBy(() -> agent.subsystems().all().stream().noneMatch(Subsystem::isBusy), agent.restart());
+        agent.subsystems().provide(new AccessControl.Instances(services.local()::running));
+        agent.subsystems().provide(new NameService.ServiceAnswers(services::hostsFile));
+    }
 }

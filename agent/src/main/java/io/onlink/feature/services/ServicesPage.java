@@ -74,9 +74,8 @@ public final class ServicesPage {
                         "no host offers a service; on a host with 'dns: true', give a container in the network onlink the label onlink.service=NAME")
                 : Response.lines(
                         200,
-                        PageText.table(
-                                Stream.concat(Stream.of(List.of("SERVICE", "HOST", "ADDRESSES", "STATE")), rows)
-                                        .toList()));
+                        PageText.table(Stream.concat(Stream.of(List.of("SERVICE", "HOST", "ADDRESSES", "STATE")), rows)
+                                .toList()));
     }
 
     private static Response json(List<Listing> all) {

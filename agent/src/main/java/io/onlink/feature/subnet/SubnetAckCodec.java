@@ -32,8 +32,11 @@ public final class SubnetAckCodec {
         return length <= address.family().bits() ? Optional.of(Prefix.of(address, length)) : Optional.empty();
     }
 
-/** Tells a host that this one has no objection to the subnet that it wants. The message can be lost. */
- static void send(Advertisement chooser, Membership membership) {
-   membership.send(chooser, FrameType.SUBNET_ACK, encode(chooser.reservations().wanted().orElseThrow()));
- }
+    /** Tells a host that this one has no objection to the subnet that it wants. The message can be lost. */
+    static void send(Advertisement chooser, Membership membership) {
+        membership.send(
+                chooser,
+                FrameType.SUBNET_ACK,
+                encode(chooser.reservations().wanted().orElseThrow()));
+    }
 }

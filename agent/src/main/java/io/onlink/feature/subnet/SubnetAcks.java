@@ -1,6 +1,5 @@
 package io.onlink.feature.subnet;
 
-import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Peer;
@@ -27,10 +26,7 @@ public final class SubnetAcks {
     private Set<Conflict> told = Set.of();
 
     /** A chooser, and the host to which it has to give way. */
-    public record Conflict(Advertisement chooser, Advertisement winner) {
- /** Sends the winner's record to the chooser. Agents of all versions understand that. */
- void tell(Membership membership) { membership.introduce(winner, chooser); }
-}
+    public record Conflict(Advertisement chooser, Advertisement winner) {}
 
     /**
      * The choosers to acknowledge now. Call it only when this node knows the whole mesh.

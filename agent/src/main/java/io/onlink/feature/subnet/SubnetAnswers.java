@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-
 /** A host with a subnet tells each host that chooses one whether it agrees, and which subnets are taken. */
 public final class SubnetAnswers implements Newcomers {
     private final SubnetAcks acks = new SubnetAcks();
@@ -35,16 +34,28 @@ public final class SubnetAnswers implements Newcomers {
     }
 
     @Override
-    public void claimsNothing(Advertisement before, Advertisement now) { subnets.claimsNothing(before, now); }
+    public void claimsNothing(Advertisement before, Advertisement now) {
+        subnets.claimsNothing(before, now);
+    }
 
     @Override
-    public void lost(NodeName name) { subnets.forgetSearch(name); }
+    public void lost(NodeName name) {
+        subnets.forgetSearch(name);
+    }
 
     @Override
-    public List<Held> answer(MemberTable members, LocalClaim own, List<Advertisement> adverts, List<Peer> routed, boolean complete, long now) {
-        acks.conflicts(own.local(), adverts).forEach(conflict -> conflict.tell(membership));
+    public List<Held> answer(
+            MemberTable members,
+            LocalClaim own,
+            List<Advertisement> adverts,
+            List<Peer> routed,
+            boolean complete,
+            long now) {
+        acks.conflicts(own.local(), adverts)
+                .forEach(conflict -> membership.introduce(conflict.winner(), conflict.chooser()));
         if (complete && !awaitsMembers(now)) {
-            acks.due(own.local(), adverts, subnets::objectsTo).forEach(chooser -> SubnetAckCodec.send(chooser, membership));
+            acks.due(own.local(), adverts, subnets::objectsTo)
+                    .forEach(chooser -> SubnetAckCodec.send(chooser, membership));
         }
         return held(members, routed, acks.promised(), own.now().reservations().held());
     }
@@ -60,7 +71,10 @@ public final class SubnetAnswers implements Newcomers {
             return List.of();
         }
         Set<NodeName> unheard = members.silent().keySet();
-        return subnets.toTell(members::heard, () -> Stream.concat(routed.stream().filter(peer -> unheard.contains(peer.name())), promised.stream()), told);
+        return subnets.toTell(
+                members::heard,
+                () -> Stream.concat(routed.stream().filter(peer -> unheard.contains(peer.name())), promised.stream()),
+                told);
     }
 
     /**
@@ -69,8 +83,6 @@ public final class SubnetAnswers implements Newcomers {
      * only seed has no other seed to ask after a restart, so it waits a while for the members to contact it.
      */
     private boolean awaitsMembers(long now) {
-        return !newMesh
-                && membership.isOnlySeed()
-                && now - startedAt < SubnetChoice.SETTLE_ALONE.toNanos();
+        return !newMesh && membership.isOnlySeed() && now - startedAt < SubnetChoice.SETTLE_ALONE.toNanos();
     }
 }

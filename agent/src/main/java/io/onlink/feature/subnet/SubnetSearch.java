@@ -200,9 +200,11 @@ public final class SubnetSearch {
             membership.advertise(wanting);
             told = wanted;
         }
-        ownAcks.conflicts(wanting, choice.members()).forEach(conflict -> conflict.tell(membership));
+        ownAcks.conflicts(wanting, choice.members())
+                .forEach(conflict -> membership.introduce(conflict.winner(), conflict.chooser()));
         if (mesh.complete()) {
-            ownAcks.due(wanting, choice.members(), held::objectsTo).forEach(chooser -> SubnetAckCodec.send(chooser, membership));
+            ownAcks.due(wanting, choice.members(), held::objectsTo)
+                    .forEach(chooser -> SubnetAckCodec.send(chooser, membership));
         }
     }
 

@@ -1,4 +1,4 @@
-/** The addresses that an agent finds itself: its subnet and its public address. */
+/** A host with {@code subnet: auto} chooses its subnet here, and the members answer it. */
 @NullMarked
 package io.onlink.feature.subnet;
 

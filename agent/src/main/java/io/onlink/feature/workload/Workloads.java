@@ -242,6 +242,6 @@ public final class Workloads implements Subsystem {
         }
     }
 
-/** Another feature wants these rules in the table of the masquerading. */
- public record NatRules(NftTable rules) {}
+    /** Another feature wants these rules in the table of the masquerading. */
+    public record NatRules(NftTable rules) {}
 }

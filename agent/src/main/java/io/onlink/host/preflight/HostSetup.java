@@ -1,6 +1,5 @@
 package io.onlink.host.preflight;
 
-import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Seed;
 import io.onlink.base.error.ExitException;
@@ -9,16 +8,12 @@ import io.onlink.base.error.Privileges;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.base.key.WireGuardKeyPair;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.Reconciler;
-import io.onlink.core.route.plan.Carriers;
-import io.onlink.core.route.plan.DevicePlan;
 import io.onlink.core.route.plan.LinkPlan;
-import io.onlink.core.route.plan.SharedIpip;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.AtomicFiles;
 import io.onlink.core.state.FactsFile;
@@ -27,20 +22,15 @@ import io.onlink.core.state.RejoinFile;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.underlay.NetworkCard;
 import io.onlink.extension.underlay.NodeIp;
-import io.onlink.feature.carrier.LocalHost;
-import io.onlink.feature.carrier.Selection;
-import io.onlink.feature.carrier.UdpModule;
 import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.linux.model.Change;
-import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Links;
-import io.onlink.linux.model.Neighbours;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
@@ -68,7 +58,6 @@ public final class HostSetup {
 
     /** No route has this destination, so an attempt to delete such a route changes nothing. */
     private static final Prefix NOWHERE = Prefix.parse("255.255.255.255/32");
-
 
     private static final int MAX_CARDS = 8;
 
@@ -183,8 +172,6 @@ public final class HostSetup {
         excluded = LinkPlan.needsNodeIp(dump, links);
         return links;
     }
-
-
 
     /**
      * Rejects a configured link name that is an alternative name (altname) of an existing link. The kernel would
@@ -399,7 +386,6 @@ public final class HostSetup {
         boolean moves = !now.equals(links.nodeIp()) && (!confirmed || onFormerCards.contains(now));
         return moves ? Optional.of(now) : Optional.empty();
     }
-
 
     /**
      * Returns the source address of the route to the first seed (bootstrap peer) whose name resolves. If no name

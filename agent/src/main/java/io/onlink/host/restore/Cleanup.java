@@ -240,8 +240,10 @@ public class Cleanup {
      * Prints what it did, and returns the exit status.
      */
     public static int workloads(AgentLocation agent) throws KernelException {
-        for (Extension feature : Features.all()) { feature.cleanUp(); }
-if (NatTable.remove()) {
+        for (Extension feature : Features.all()) {
+            feature.cleanUp();
+        }
+        if (NatTable.remove()) {
             System.out.println("removed: masquerading");
         }
 

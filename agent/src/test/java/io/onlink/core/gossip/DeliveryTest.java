@@ -26,7 +26,8 @@ class DeliveryTest {
     private final ManualIo io = new ManualIo();
     private final Delivery delivery = new Delivery(
             new GossipSettings(A.nodeIp(), 5114, List.of(), A, Node.KEYRING, List.of(), Optional.empty()),
-            io,NatMappings::new,
+            io,
+            NatMappings::new,
             new ForgedRecord(),
             new Hearing(() -> 0, () -> 0),
             new Random(1));

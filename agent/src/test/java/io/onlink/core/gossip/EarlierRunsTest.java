@@ -43,7 +43,8 @@ class EarlierRunsTest implements Membership.Listener {
     private List<Long> hear(Advertisement... runs) throws MembershipException {
         ManualIo io = new ManualIo();
         Advertisement self = KeyedClaim.of("a 192.0.2.1 10.42.1.0/24", otherKey).signed();
-        try (GossipDriver a = new GossipDriver(Node.settings(self), io,NatMappings::new, new NoRejoinStore(), this, random)) {
+        try (GossipDriver a =
+                new GossipDriver(Node.settings(self), io, NatMappings::new, new NoRejoinStore(), this, random)) {
             a.start();
             List<Member> records = Stream.of(runs).map(EarlierRunsTest::record).toList();
             io.receiver.message(records.get(0).contact(), new Message.News(records));

@@ -32,8 +32,9 @@ class GeneratedGossipTest {
         Seeded.cases(Integer.getInteger("gossip.seeds", 40), random -> {
             long now = 0;
             Swim swim = new Swim(now, SELF, Bytes.of(new byte[1]), TOKEN, random);
-            AtomixService atomix = new AtomixService(SELF, new Seeds(List.of(), SELF, InetAddress::getAllByName), new Idle(), event -> {});
- atomix.start();
+            AtomixService atomix = new AtomixService(
+                    SELF, new Seeds(List.of(), SELF, InetAddress::getAllByName), new Idle(), event -> {});
+            atomix.start();
             Bytes commitment = swim.self().proof();
             for (int step = 0; step < 100; step++) {
                 swim.receive(now, contact(random), message(random, commitment));
@@ -93,12 +94,12 @@ class GeneratedGossipTest {
                         .toList());
     }
 
-/** The test drives the protocol itself. */
- private static final class Idle implements AtomixService.Protocol {
- @Override
- public void join(Supplier<List<Contact>> seeds) {}
+    /** The test drives the protocol itself. */
+    private static final class Idle implements AtomixService.Protocol {
+        @Override
+        public void join(Supplier<List<Contact>> seeds) {}
 
- @Override
- public void stop() {}
-}
+        @Override
+        public void stop() {}
+    }
 }

@@ -53,7 +53,7 @@ public final class Node implements AutoCloseable, Membership.Listener {
         this.self = self;
         GossipSettings settings = settings(self, seeds);
         this.sockets = new GossipSockets(settings);
-        this.membership = new GossipDriver(settings, sockets,NatMappings::new, store, this, new SecureRandom());
+        this.membership = new GossipDriver(settings, sockets, NatMappings::new, store, this, new SecureRandom());
     }
 
     /** Settings with the mesh key. Seeds are {@code host:port}. */

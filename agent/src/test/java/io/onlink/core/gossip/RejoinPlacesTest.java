@@ -8,7 +8,6 @@ import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Message;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.mesh.Claims;
-import io.onlink.core.mesh.Site;
 import io.onlink.feature.nat.NatMappings;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +20,7 @@ class RejoinPlacesTest implements RejoinStore {
     private final Bytes token = RunKeys.newToken(random);
     private final Swim swim = new Swim(0, new Contact(Ipv4.parse("172.16.0.1"), 5114, 1), Bytes.EMPTY, token, random);
     private final RejoinPlaces places = new RejoinPlaces(
-            swim,
-            this,
-            new NatMappings(
-                    Claims.one("a 192.0.2.1 @0"), boot -> Optional.empty(), () -> 0));
+            swim, this, new NatMappings(Claims.one("a 192.0.2.1 @0"), boot -> Optional.empty(), () -> 0));
     private List<Contact> stored = List.of();
 
     @Override

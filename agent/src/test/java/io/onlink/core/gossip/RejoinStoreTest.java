@@ -39,7 +39,8 @@ class RejoinStoreTest extends LoopbackMesh {
         Contact[] places = IntStream.rangeClosed(10, 39).mapToObj(this::member).toArray(Contact[]::new);
         try (GossipDriver driver = new GossipDriver(
                 Node.settings(Node.claim(2, 2, 1, port)),
-                io,NatMappings::new,
+                io,
+                NatMappings::new,
                 new InMemoryStore(places),
                 (snapshot, at) -> {},
                 new Random(1))) {

@@ -78,11 +78,20 @@ public final class BareAgent {
             Consumer<List<Advertisement>> keep,
             Paths paths,
             Consumer<PassReport> afterPass) {
-        agent = node.agent(new AgentContext(node.reconciler(), membership, events, clock, askHost, report -> {
-  last = report;
-  afterPass.accept(report);
- }, node.memory(register, exclusions, KeyProofs.none(), keep), LoopSettings.additions(paths::table, paths, new SubnetAnswers(register, membership, false, clock.getAsLong()))));
-due = clock.getAsLong();
+        agent = node.agent(new AgentContext(
+                node.reconciler(),
+                membership,
+                events,
+                clock,
+                askHost,
+                report -> {
+                    last = report;
+                    afterPass.accept(report);
+                },
+                node.memory(register, exclusions, KeyProofs.none(), keep),
+                LoopSettings.additions(
+                        paths::table, paths, new SubnetAnswers(register, membership, false, clock.getAsLong()))));
+        due = clock.getAsLong();
     }
 
     /** Makes the agent look for a subnet that no other host uses, instead of running its main loop. */

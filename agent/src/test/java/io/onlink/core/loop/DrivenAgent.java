@@ -159,10 +159,17 @@ public final class DrivenAgent {
                 Duration.ofHours(24));
         reconciler = new Reconciler(kernel, links, Reconciler.MAX_PLAIN_PEERS, List.of(new Relaying()));
         Membership gossip = new FakeMembership();
- AgentContext context = new AgentContext(reconciler, gossip, events, () -> now, peer -> probed.add(peer.name().text()), reports::add,
-  new AgentContext.Memory(register, exclusions, proofs, cachedPeers, storedPeers::add, storedClaims::add),
-  LoopSettings.additions(() -> PathFacts.NONE, PathFacts.NONE, new SubnetAnswers(register, gossip, false, now)));
-agent = new Agent(settings, self, context, ThreadLocalRandom.current());
+        AgentContext context = new AgentContext(
+                reconciler,
+                gossip,
+                events,
+                () -> now,
+                peer -> probed.add(peer.name().text()),
+                reports::add,
+                new AgentContext.Memory(register, exclusions, proofs, cachedPeers, storedPeers::add, storedClaims::add),
+                LoopSettings.additions(
+                        () -> PathFacts.NONE, PathFacts.NONE, new SubnetAnswers(register, gossip, false, now)));
+        agent = new Agent(settings, self, context, ThreadLocalRandom.current());
     }
 
     /** Advances the fake clock by {@code seconds}, and then lets the agent handle all events in its queue. */
@@ -222,13 +229,13 @@ agent = new Agent(settings, self, context, ThreadLocalRandom.current());
 
         @Override
         public void introduce(Advertisement member, Advertisement to) {
- objections.add(new SubnetAcks.Conflict(to, member));
+            objections.add(new SubnetAcks.Conflict(to, member));
         }
 
         @Override
         public void send(Advertisement to, FrameType type, byte[] payload) {
- assertThat(type).isEqualTo(FrameType.SUBNET_ACK);
- acknowledged.add(to);
+            assertThat(type).isEqualTo(FrameType.SUBNET_ACK);
+            acknowledged.add(to);
         }
 
         @Override

@@ -38,7 +38,8 @@ class LoopProblemsTest {
             new MemberTable.Policy(Duration.ofMinutes(1), false, true, member -> true),
             KeyProofs.none(),
             HostRegister.inMemory(),
-            name -> false,new MemberTable.Observer() {});
+            name -> false,
+            new MemberTable.Observer() {});
     private final LocalClaim claim =
             new LocalClaim(Claims.atA().self(), Claims.atA().rules());
 

@@ -54,8 +54,10 @@ public final class LoopSettings {
                 Optional.empty());
     }
 
-/** Returns the additions of a host that offers nothing, and whose subnet is in its settings. */
- public static AgentContext.Additions additions(Supplier<PathFacts> paths, ProbeResults probes, Newcomers newcomers) {
-   return new AgentContext.Additions(paths, probes, UnaryOperator.identity(), newcomers, "choose another --subnet");
- }
+    /** Returns the additions of a host that offers nothing, and whose subnet is in its settings. */
+    public static AgentContext.Additions additions(
+            Supplier<PathFacts> paths, ProbeResults probes, Newcomers newcomers) {
+        return new AgentContext.Additions(
+                paths, probes, UnaryOperator.identity(), newcomers, "choose another --subnet");
+    }
 }

@@ -48,7 +48,10 @@ class LansTest {
     private static LocalConstraints accepting(String accepted) {
         LocalConstraints a = Claims.atA();
         ClaimPolicy rules = new ClaimPolicy(
-                a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(),Lans.accepting( List.of(Prefix.parse(accepted))));
+                a.rules().overlay(),
+                a.rules().minPrefixLength(),
+                Optional.empty(),
+                Lans.accepting(List.of(Prefix.parse(accepted))));
         return new LocalConstraints(a.self(), rules, a.connected(), a.reserved(), a.local());
     }
 
@@ -75,7 +78,8 @@ class LansTest {
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false,new MemberTable.Observer() {});
+                name -> false,
+                new MemberTable.Observer() {});
         Advertisement standby = offers(B, "192.168.75.0/24");
         members.gossip(
                 new MembershipSnapshot(List.of(standby, offers(C, "192.168.75.0/24")), Set.of(), List.of(), true), 0);
@@ -91,7 +95,8 @@ class LansTest {
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false,new MemberTable.Observer() {});
+                name -> false,
+                new MemberTable.Observer() {});
         Advertisement standby = offers(B, "192.168.75.0/24");
         Advertisement gateway = offers(C, "192.168.75.0/24");
         members.gossip(new MembershipSnapshot(List.of(standby, gateway), Set.of(), List.of(), true), 0);
@@ -147,8 +152,8 @@ class LansTest {
     @Test
     void lanAroundALocalNetworkIsNamed() {
         LocalConstraints a = Claims.atA();
-        ClaimPolicy rules =
-                new ClaimPolicy(a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(),Lans.accepting( List.of(LAN)));
+        ClaimPolicy rules = new ClaimPolicy(
+                a.rules().overlay(), a.rules().minPrefixLength(), Optional.empty(), Lans.accepting(List.of(LAN)));
         LocalConstraints here =
                 new LocalConstraints(a.self(), rules, Set.of(Prefix.parse("192.168.75.0/28")), a.reserved(), a.local());
         assertThat(PeerView.of(here, List.of(offers(B, "192.168.75.0/24"))).lans())
@@ -158,10 +163,13 @@ class LansTest {
 
     @Test
     void claimWithoutAGrantOffersNothing() {
-        assertThat(Lans.mayOffer(ClaimPolicies.of(
+        assertThat(Lans.mayOffer(
+                        ClaimPolicies.of(
                                 List.of(Prefix.parse("10.42.0.0/16")),
                                 8,
-                                Optional.of(Grants.of("ours").authority())), Claims.one(B), LAN))
+                                Optional.of(Grants.of("ours").authority())),
+                        Claims.one(B),
+                        LAN))
                 .isFalse();
     }
 
@@ -177,7 +185,10 @@ class LansTest {
                 new Run(1, 1, 5114, "", Optional.empty()),
                 new Claim(b.nodeIp(), b.subnets(), 1, grant, true, Reservations.NONE),
                 new Capabilities(Set.of(), Attachment.NONE));
-        assertThat(Lans.mayOffer(ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.of(signer.authority())), claim, LAN))
+        assertThat(Lans.mayOffer(
+                        ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.of(signer.authority())),
+                        claim,
+                        LAN))
                 .isEqualTo(may);
     }
 
@@ -186,7 +197,7 @@ class LansTest {
     void lanHasOnlyUnicastAddresses(String lan, boolean allowed) {
         ClaimPolicy withoutGrants = ClaimPolicies.of(List.of(Prefix.parse("10.42.0.0/16")), 8, Optional.empty());
 
-        assertThat(Lans.mayOffer(withoutGrants, Claims.one(B), Prefix.parse(lan))).isEqualTo(allowed);
+        assertThat(Lans.mayOffer(withoutGrants, Claims.one(B), Prefix.parse(lan)))
+                .isEqualTo(allowed);
     }
-
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
+import io.onlink.core.mesh.Site;
 import io.onlink.feature.nat.AddressCheck.Finding;
 import io.onlink.feature.nat.NatProbe.Sighting;
-import io.onlink.core.mesh.Site;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -16,7 +16,6 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.Placeholder;
-import io.onlink.core.mesh.Site;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +34,8 @@ class NatMappingsTest {
     private final NodeKeyPair key = NodeKeyPair.generate(new Random(1));
     private Optional<Advertisement> known = Optional.empty();
     private long now;
-    private final NatMappings mappings = new NatMappings(
-            Claims.one("a 192.0.2.1 10.42.1.0/24"), boot -> known, () -> now);
+    private final NatMappings mappings =
+            new NatMappings(Claims.one("a 192.0.2.1 10.42.1.0/24"), boot -> known, () -> now);
 
     private Advertisement learn(KeyedClaim claim) {
         known = Optional.of(mappings.learn(claim.run(7, 1).signed()));
@@ -109,8 +108,8 @@ class NatMappingsTest {
         GossipSettings settings =
                 new GossipSettings(Ipv4.ANY, 5114, List.of(), self, Node.KEYRING, stored, Optional.empty());
 
-        try (GossipDriver gossip =
-                new GossipDriver(settings, new ManualIo(),NatMappings::new, new NoRejoinStore(), (snapshot, at) -> {}, new Random(1))) {
+        try (GossipDriver gossip = new GossipDriver(
+                settings, new ManualIo(), NatMappings::new, new NoRejoinStore(), (snapshot, at) -> {}, new Random(1))) {
             gossip.start();
             assertThat(gossip.places()).containsExactly(new Contact(Ipv4.parse("192.168.1.10"), 5114, 0));
         }

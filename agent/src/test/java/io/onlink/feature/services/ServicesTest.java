@@ -155,7 +155,7 @@ class ServicesTest {
         AtomicInteger restarts = new AtomicInteger();
         start("service=none");
         services.local().restartBy(() -> true, restarts::incrementAndGet);
-services.begin(Claims.one("db-1 192.0.2.1 10.42.1.0/24"));
+        services.begin(Claims.one("db-1 192.0.2.1 10.42.1.0/24"));
 
         for (int change = 1; change <= 500; change++) {
             assertThat(restarts).hasValue(0);
@@ -171,7 +171,7 @@ services.begin(Claims.one("db-1 192.0.2.1 10.42.1.0/24"));
         AtomicInteger restarts = new AtomicInteger();
         start("service=none");
         services.local().restartBy(() -> idle, restarts::incrementAndGet);
-services.begin(Claims.one("db-1 192.0.2.1 10.42.1.0/24"));
+        services.begin(Claims.one("db-1 192.0.2.1 10.42.1.0/24"));
         absent = hasAbsent ? absent : List.of();
         hear(Map.of());
 
@@ -255,7 +255,7 @@ services.begin(Claims.one("db-1 192.0.2.1 10.42.1.0/24"));
         Advertisement first = KeyedClaim.of("db-1 192.0.2.1 10.42.1.0/24", keys).signed();
         start("service=none");
         services.local().restartBy(() -> true, () -> {});
-services.begin(first);
+        services.begin(first);
         services.local()
                 .update(
                         IntStream.range(10, 99)

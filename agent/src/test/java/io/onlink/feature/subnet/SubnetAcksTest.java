@@ -65,10 +65,11 @@ class SubnetAcksTest {
                 new MemberTable.Policy(Duration.ofMinutes(1), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false,new MemberTable.Observer() {});
+                name -> false,
+                new MemberTable.Observer() {});
         SubnetAnswers answers = new SubnetAnswers(HostRegister.inMemory(), new NoGossip(), false, 0);
- assertThat(due(X)).containsExactly(X);
- members.gossip(new MembershipSnapshot(List.of(X), Set.of(), List.of(), true), 0);
+        assertThat(due(X)).containsExactly(X);
+        members.gossip(new MembershipSnapshot(List.of(X), Set.of(), List.of(), true), 0);
         assertThat(answers.held(members, List.of(), acks.promised(), List.of())).isEmpty();
 
         assertThat(due(X, rival)).isEmpty();

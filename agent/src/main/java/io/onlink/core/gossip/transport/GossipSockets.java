@@ -3,12 +3,10 @@ package io.onlink.core.gossip.transport;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.RejectReason;
 import io.onlink.base.crypto.Sessions;
-import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.EventLoops;
 import io.onlink.core.gossip.GossipIo;
 import io.onlink.core.gossip.GossipSettings;
-import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.RunKeys;
 import io.onlink.core.gossip.Sockets;
@@ -18,7 +16,6 @@ import io.onlink.core.gossip.wire.Frame;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.gossip.wire.GossipCodec;
 import io.onlink.core.gossip.wire.MalformedGossipException;
-import io.onlink.core.mesh.Site;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -49,19 +45,19 @@ public final class GossipSockets implements GossipIo, GossipKeys {
     private @Nullable Receiver receiver;
     private volatile Observer observer = new Observer() {};
 
- /** An observer learns from which addresses packets come. Its methods run on the gossip thread. */
- public interface Observer {
-   /** Notes that a message of the membership protocol has come straight from this address. */
-   default void heard(Contact from) {}
+    /** An observer learns from which addresses packets come. Its methods run on the gossip thread. */
+    public interface Observer {
+        /** Notes that a message of the membership protocol has come straight from this address. */
+        default void heard(Contact from) {}
 
-   /** Takes the payload of a {@link FrameType#WHERE}: the sender, which may be no member, asks for its own address. */
-   default void asked(Contact from, byte[] payload) {}
- }
+        /** Takes the payload of a {@link FrameType#WHERE}: the sender, which may be no member, asks for its own address. */
+        default void asked(Contact from, byte[] payload) {}
+    }
 
- public GossipSockets(GossipSettings settings) {
+    public GossipSockets(GossipSettings settings) {
         this.codec = new GossipCodec(settings.endpoint().ip().isLoopback());
         this.keys = settings.keys();
-        
+
         this.settings = settings;
         this.transport = new Transport(settings, stats, this::receive);
     }
@@ -95,17 +91,21 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         return stats.snapshot();
     }
 
-
-
     /** Replaces the observer. */
- public void observeBy(Observer next) { observer = next; }
+    public void observeBy(Observer next) {
+        observer = next;
+    }
 
- public GossipSettings settings() { return settings; }
+    public GossipSettings settings() {
+        return settings;
+    }
 
- /** Returns the sealed sessions with other agents. Only the gossip thread may use them. */
- public Sessions sessions() { return transport.sessions; }
+    /** Returns the sealed sessions with other agents. Only the gossip thread may use them. */
+    public Sessions sessions() {
+        return transport.sessions;
+    }
 
- /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
+    /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
     public void handle(FrameType type, Messenger.Receiver handler) {
         handlers.put(type, handler);
     }
@@ -158,7 +158,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
             }
         } else if (frame.type() == FrameType.WHERE) {
             observer.asked(source, frame.payload());
-} else {
+        } else {
             to.heard(source);
             if (!(frame.type() == FrameType.DETOUR
                     ? to.detour(source, frame.payload())

@@ -71,9 +71,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
                 } else if (claimNodeIp(advert)) {
                     List<Prefix> subnets = new ArrayList<>(advert.subnets());
                     subnets.removeIf(subnet -> !claimSubnet(advert, subnet));
-                    owners.put(
-                            advert.name(),
-                            Peer.of(advert, subnets, self));
+                    owners.put(advert.name(), Peer.of(advert, subnets, self));
                 }
             }
             Map<NodeName, Peer> byName = new LinkedHashMap<>(2 * owners.size());

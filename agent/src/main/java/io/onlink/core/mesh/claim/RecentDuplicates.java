@@ -73,13 +73,19 @@ public final class RecentDuplicates {
             Host host = host(advert, now);
             boolean second = advert.name().equals(self.name())
                     ? !advert.nodeIp().equals(self.nodeIp())
-                    : host.since - Objects.requireNonNull(hosts.get(advert.name())).get(0).since > 0;
+                    : host.since
+                                    - Objects.requireNonNull(hosts.get(advert.name()))
+                                            .get(0)
+                                            .since
+                            > 0;
             host.counts = !second || now - host.since >= settle;
             if (!host.counts) {
                 recent.add(advert);
             }
         }
-        until = recent.stream().mapToLong(advert -> host(advert, now).since + settle).min();
+        until = recent.stream()
+                .mapToLong(advert -> host(advert, now).since + settle)
+                .min();
         return recent;
     }
 

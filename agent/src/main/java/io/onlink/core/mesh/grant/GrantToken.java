@@ -57,7 +57,7 @@ public record GrantToken(String base64) {
     }
 
     /** Returns the token of a grant and its signature. */
- public static GrantToken of(byte[] body, byte[] signature) {
+    public static GrantToken of(byte[] body, byte[] signature) {
         byte[] all = Arrays.copyOf(body, body.length + signature.length);
         System.arraycopy(signature, 0, all, body.length, signature.length);
         return of(all);

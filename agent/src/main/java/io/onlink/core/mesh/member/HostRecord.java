@@ -68,4 +68,13 @@ final class HostRecord {
     boolean isFormer() {
         return !expected && advert == null;
     }
+
+    HostEntry entry() {
+        if (advert == null) {
+            return new HostEntry(node, HostEntry.State.SILENT, 0);
+        }
+        HostEntry.State running =
+                advert.reservations().wanted().isPresent() ? HostEntry.State.CHOOSING : HostEntry.State.ALIVE;
+        return new HostEntry(node, heard ? running : HostEntry.State.SILENT, advert.boot(), advert.features());
+    }
 }

@@ -78,14 +78,6 @@ public final class HostRegister {
         default void givenOut(Held subnet, NodeName taker) {}
     }
 
-    /**
-     * An entry is a copy of the register's record of one peer, for other threads.
-     *
-     * @param advert the peer's advertisement if this host routes to the peer; null otherwise
-     * @param heard whether gossip hears the peer's agent
-     */
-    public record Entry(KnownNode node, @Nullable Advertisement advert, boolean heard) {}
-
     private final RegisterFiles files;
     private final InstantSource clock;
     private final Listener listener;
@@ -455,18 +447,14 @@ public final class HostRegister {
     }
 
     /** Returns the mesh's members: the peers that this host routes to, and lost hosts that are expected back. */
-    public synchronized List<Entry> members() {
-        return all().filter(host -> !host.isFormer()).map(HostRegister::entry).toList();
+    public synchronized List<HostEntry> members() {
+        return all().filter(host -> !host.isFormer()).map(HostRecord::entry).toList();
     }
 
     /** Returns the named peer if this host routes to it, or if it is unreachable and expected back. */
-    public synchronized Optional<Entry> member(NodeName name) {
+    public synchronized Optional<HostEntry> member(NodeName name) {
         HostRecord host = records.get(name);
-        return host == null || host.isFormer() ? Optional.empty() : Optional.of(entry(host));
-    }
-
-    private static Entry entry(HostRecord host) {
-        return new Entry(host.node, host.advert, host.heard);
+        return host == null || host.isFormer() ? Optional.empty() : Optional.of(host.entry());
     }
 
     /** Returns the hosts that are neither routed to nor expected to return, beginning with the one lost first. */

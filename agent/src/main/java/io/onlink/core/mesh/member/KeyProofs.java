@@ -146,8 +146,9 @@ public final class KeyProofs {
         Set<Ipv4> addresses = peers.stream().map(Advertisement::nodeIp).collect(Collectors.toSet());
         proven.retainAll(addresses);
         bootsHeard.keySet().retainAll(addresses);
-        long unproven =
-                peers.stream().filter(advert -> unprovenSince(advert).isPresent()).count();
+        long unproven = peers.stream()
+                .filter(advert -> unprovenSince(advert).isPresent())
+                .count();
         if (!applied || unproven > 0) {
             checkedAt = OptionalLong.empty();
         } else if (checkedAt.isEmpty()) {

@@ -5,7 +5,6 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
-import io.onlink.core.mesh.Reservations.Held;
 import io.onlink.core.mesh.claim.OwnedSubnets;
 import io.onlink.core.mesh.member.Departure.Cause;
 import io.onlink.core.mesh.member.PeerRecord.Absent;
@@ -91,16 +90,16 @@ public final class MemberTable {
     }
 
     /** An observer learns of two events that the next pass no longer shows. */
- public interface Observer {
-   /** Notes that a peer advertises no subnet in {@code now}, which replaces {@code before}. */
-   default void claimsNothing(Advertisement before, Advertisement now) {}
+    public interface Observer {
+        /** Notes that a peer advertises no subnet in {@code now}, which replaces {@code before}. */
+        default void claimsNothing(Advertisement before, Advertisement now) {}
 
-   /** Notes that this host has stopped routing to the named peer. */
-   default void lost(NodeName name) {}
- }
+        /** Notes that this host has stopped routing to the named peer. */
+        default void lost(NodeName name) {}
+    }
 
- /**
- * A change says that a peer has entered another state, or that this host now has another reason to keep its routes
+    /**
+     * A change says that a peer has entered another state, or that this host now has another reason to keep its routes
      * to a peer whose agent gossip no longer hears ({@link PeerState#SILENT}).
      */
     public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
@@ -331,7 +330,6 @@ public final class MemberTable {
         return peer.yields != yielded;
     }
 
-
     /** Returns a {@link Silence} if the routes to the peer stay after this probe result, else a {@link Departure}. */
     private PeerState.Reason judge(Silent peer, Reachability answer, long now) {
         Optional<Silence> found = closeQuestion(peer, answer);
@@ -489,8 +487,6 @@ public final class MemberTable {
             endRoutes(peer, cause, now);
         }
     }
-
-
 
     /**
      * Returns the peers that need a liveness probe now, among the peers that this host routes to but gossip no longer
@@ -657,10 +653,7 @@ public final class MemberTable {
      * advertise the same network should take over from them.
      */
     public Set<NodeName> yielding() {
-        return silent.peers()
-                .filter(peer -> peer.yields)
-                .map(PeerRecord::name)
-                .collect(Collectors.toSet());
+        return silent.peers().filter(peer -> peer.yields).map(PeerRecord::name).collect(Collectors.toSet());
     }
 
     /**
@@ -688,12 +681,16 @@ public final class MemberTable {
     }
 
     /** Returns the advertisements of the peers that gossip hears. */
- public Stream<Advertisement> heard() { return routed().filter(Alive.class::isInstance).map(peer -> peer.advert); }
+    public Stream<Advertisement> heard() {
+        return routed().filter(Alive.class::isInstance).map(peer -> peer.advert);
+    }
 
- /** Returns whether a member wants a subnet that it does not have yet. */
- public boolean hasNewcomer() { return runs.hasChooser(); }
+    /** Returns whether a member wants a subnet that it does not have yet. */
+    public boolean hasNewcomer() {
+        return runs.hasChooser();
+    }
 
- /** Counts the peers that gossip hears. */
+    /** Counts the peers that gossip hears. */
     public int alive() {
         return routedCount() - silent.size();
     }

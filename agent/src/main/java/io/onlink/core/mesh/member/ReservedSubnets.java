@@ -46,8 +46,8 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
         Set<Reserved> all = new LinkedHashSet<>(oldestFirst);
         cachedPeers.stream()
                 .filter(advert -> !advert.isEphemeral())
-                .forEach(advert ->
-                        advert.subnets().forEach(subnet -> all.add(new Reserved(advert.name(), advert.nodeIp(), subnet))));
+                .forEach(advert -> advert.subnets()
+                        .forEach(subnet -> all.add(new Reserved(advert.name(), advert.nodeIp(), subnet))));
         return new ReservedSubnets(List.copyOf(all));
     }
 

@@ -40,7 +40,10 @@ public final class PeerIndex {
         this.hops = hops;
         this.alive = alive;
         for (Advertisement advert : alive) {
-            agents.merge(new Host(advert.name(), advert.nodeIp()), advert, (one, other) -> other.supersedes(one) ? other : one);
+            agents.merge(
+                    new Host(advert.name(), advert.nodeIp()),
+                    advert,
+                    (one, other) -> other.supersedes(one) ? other : one);
         }
         for (Hop hop : hops) {
             Peer peer = hop.peer();

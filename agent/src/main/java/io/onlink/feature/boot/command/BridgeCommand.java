@@ -1,10 +1,6 @@
 package io.onlink.feature.boot.command;
 
 import static io.onlink.command.call.Options.ALL;
-import static io.onlink.command.call.Options.PAGE;
-import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
-import static io.onlink.command.call.Options.with;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
@@ -18,20 +14,18 @@ import io.onlink.feature.boot.EarlyWorkloads;
 import java.util.List;
 import java.util.Optional;
 
-
 /** The command {@code onlink bridge} prepares the network of the workloads at boot. */
 public final class BridgeCommand {
 
-
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                new Command("bridge", Command.FOR_UNITS, ALL, BridgeCommand::bridge, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS =
+            List.of(new Command("bridge", Command.FOR_UNITS, ALL, BridgeCommand::bridge, """
                         Create the bridge, the access rules and the masquerading.
                         The service runs it at boot. Guests can then attach to the bridge. \
                         They reach the outside as in the last run of the agent.
                         $ onlink bridge"""));
 
- private BridgeCommand() {}
+    private BridgeCommand() {}
 
     private static int bridge(Invocation call) throws ConfigException, ExitException {
         Config config = BootSettings.read(
@@ -46,5 +40,4 @@ public static final List<Command> COMMANDS = List.of(
         }
         return call.written(0);
     }
-
 }

@@ -1,10 +1,6 @@
 package io.onlink.feature.encryption.command;
 
-import static io.onlink.command.call.Options.ALL;
-import static io.onlink.command.call.Options.PAGE;
 import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
-import static io.onlink.command.call.Options.with;
 
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
@@ -13,24 +9,21 @@ import io.onlink.command.call.Invocation;
 import io.onlink.command.client.AgentLookup;
 import java.util.List;
 
-
 /** The command {@code onlink rekey} replaces this host's IPsec keys. */
 public final class RekeyCommand {
 
-
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                new Command("rekey", Command.RARE, PLACE, RekeyCommand::rekey, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS =
+            List.of(new Command("rekey", Command.RARE, PLACE, RekeyCommand::rekey, """
                         Replace this host's IPsec keys now. Does not change the mesh key.
                         No packet is lost, and no host is expelled. To change the mesh key, run 'onlink key rotate'.
                         $ onlink rekey"""));
 
- private RekeyCommand() {}
+    private RekeyCommand() {}
 
     /** Succeeds also if the output is lost, because the agent has done its work. */
     private static int rekey(Invocation call) throws ConfigException, ExitException {
         AgentLookup.find(call).rekey().print(call.out());
         return 0;
     }
-
 }

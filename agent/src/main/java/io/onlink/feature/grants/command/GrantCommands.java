@@ -1,9 +1,6 @@
 package io.onlink.feature.grants.command;
 
-import static io.onlink.command.call.Options.ALL;
 import static io.onlink.command.call.Options.PAGE;
-import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
 import static io.onlink.command.call.Options.with;
 
 import io.onlink.base.config.Setting;
@@ -11,7 +8,6 @@ import io.onlink.command.call.Command;
 import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
 import java.util.List;
-
 
 /** These commands work with the authority and its grants. */
 public final class GrantCommands {
@@ -32,24 +28,21 @@ public final class GrantCommands {
                     Verify a grant and print its contents.
                     $ onlink authority show b.grant --authority /srv/mesh/authority.pub"""));
 
-
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                
-                new Command("authority", Command.RARE, AUTHORITY, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS = List.of(
+            new Command("authority", Command.RARE, AUTHORITY, """
                         Create and check grants, which say what a node may claim.
                         $ onlink authority init /srv/mesh"""),
-                new Command(
-                        "address",
-                        Command.DETAILS,
-                        with(PAGE, Option.of(Setting.SEED), Option.of(Setting.NODE_IP)),
-                        ThisHost::print,
-                        """
+            new Command(
+                    "address",
+                    Command.DETAILS,
+                    with(PAGE, Option.of(Setting.SEED), Option.of(Setting.NODE_IP)),
+                    ThisHost::print,
+                    """
                         Print the node IP that this host has or would choose: its address outside the mesh.
                         'onlink ip' prints its address inside the mesh.
                         With --json, it also prints its name, its public address and its public node key. A grant needs these.
                         $ onlink address"""));
 
- private GrantCommands() {}
-
+    private GrantCommands() {}
 }

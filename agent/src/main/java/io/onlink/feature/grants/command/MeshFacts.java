@@ -61,10 +61,11 @@ record MeshFacts(
         Map<NodeName, Advertisement> adverts = new HashMap<>();
         PeerCacheFile.read(config.stateDir()).forEach(advert -> adverts.put(advert.name(), advert));
         // A register that has routed to no host yet counts all expected hosts as gone.
- HostRegister register = new HostRegister(ListFile.hosts(state), node -> false, InstantSource.system(), new HostRegister.Listener() {});
- Map<NodeName, KnownNode> expected = new LinkedHashMap<>();
- register.gone().forEach(node -> expected.put(node.name(), node));
-List<Holder> live = new ArrayList<>(List.of(self.holder()));
+        HostRegister register = new HostRegister(
+                ListFile.hosts(state), node -> false, InstantSource.system(), new HostRegister.Listener() {});
+        Map<NodeName, KnownNode> expected = new LinkedHashMap<>();
+        register.gone().forEach(node -> expected.put(node.name(), node));
+        List<Holder> live = new ArrayList<>(List.of(self.holder()));
         Set<String> silent = new HashSet<>();
         for (LiveStatus.Host peer : status.peers()) {
             live.add(live(peer, expected.remove(peer.name()), adverts.get(peer.name())));

@@ -1,11 +1,5 @@
 package io.onlink.feature.kubernetes.command;
 
-import static io.onlink.command.call.Options.ALL;
-import static io.onlink.command.call.Options.PAGE;
-import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
-import static io.onlink.command.call.Options.with;
-
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.error.ExitException;
@@ -15,25 +9,22 @@ import io.onlink.feature.kubernetes.Preparation;
 import java.util.List;
 import java.util.Map;
 
-
 /** The command {@code onlink kubernetes} runs in the pod's init container. */
 public final class KubernetesCommand {
 
-
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                new Command("kubernetes", Command.FOR_UNITS, List.of(), KubernetesCommand::kubernetes, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS =
+            List.of(new Command("kubernetes", Command.FOR_UNITS, List.of(), KubernetesCommand::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.
                         Creates the mesh key of a new cluster, and writes subnet and pod network to kubernetes.yaml in the state directory. \
                         Reads the agent's settings from the environment.
                         $ onlink kubernetes"""));
 
- private KubernetesCommand() {}
+    private KubernetesCommand() {}
 
     private static int kubernetes(Invocation call) throws ConfigException, ExitException {
         new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
         Preparation.run(call.environment(), call.out());
         return 0;
     }
-
 }

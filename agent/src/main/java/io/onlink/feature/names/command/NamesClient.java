@@ -6,12 +6,15 @@ import io.onlink.feature.names.ResolverFiles;
 import java.util.List;
 import java.util.Optional;
 
-
 /** This client asks the agent for the names of the hosts. It follows the rules of {@link AgentClient}. */
 public record NamesClient(AgentClient agent) {
-/** Returns the lines for {@code /etc/hosts}. {@code HostsFile.write} leaves out all lines of another form. */
- public List<String> names() throws ExitException { return agent.value("/v1/names", page -> page.lines().toList()); }
+    /** Returns the lines for {@code /etc/hosts}. {@code HostsFile.write} leaves out all lines of another form. */
+    public List<String> names() throws ExitException {
+        return agent.value("/v1/names", page -> page.lines().toList());
+    }
 
- /** Returns the files for dnsmasq, or nothing if the agent has not computed them. */
- public Optional<ResolverFiles> resolverFiles() throws ExitException { return agent.valueIfReady("/v1/dns", ResolverFiles::parse); }
+    /** Returns the files for dnsmasq, or nothing if the agent has not computed them. */
+    public Optional<ResolverFiles> resolverFiles() throws ExitException {
+        return agent.valueIfReady("/v1/dns", ResolverFiles::parse);
+    }
 }

@@ -10,20 +10,20 @@ import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
 import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentClient;
-import io.onlink.feature.rotation.command.job.KeyJob;
-import io.onlink.feature.grants.command.AuthorityDirectory;
-import io.onlink.feature.grants.command.GrantSession;
-import io.onlink.feature.grants.command.Granting;
-import io.onlink.feature.grants.command.Holder;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostKeys;
 import io.onlink.command.system.HostSettings;
-import io.onlink.feature.grants.command.token.Tokens;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.feature.grants.AuthorityKey;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.grants.AuthorityKey;
+import io.onlink.feature.grants.command.AuthorityDirectory;
+import io.onlink.feature.grants.command.GrantSession;
+import io.onlink.feature.grants.command.Granting;
+import io.onlink.feature.grants.command.Holder;
+import io.onlink.feature.grants.command.token.Tokens;
+import io.onlink.feature.rotation.command.job.KeyJob;
 import io.onlink.feature.rotation.protocol.Transcript;
 import java.nio.file.Files;
 import java.util.List;
@@ -192,7 +192,9 @@ public final class KeyCommands {
         boolean yes = call.has(Options.YES);
         List<NodeName> names;
         try {
-            names = call.values(RotationCommands.GONE).stream().map(NodeName::new).toList();
+            names = call.values(RotationCommands.GONE).stream()
+                    .map(NodeName::new)
+                    .toList();
         } catch (IllegalArgumentException e) {
             throw ExitException.config("forget: give the names of hosts; " + e.getMessage());
         }

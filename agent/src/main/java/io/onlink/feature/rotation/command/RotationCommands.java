@@ -3,7 +3,6 @@ package io.onlink.feature.rotation.command;
 import static io.onlink.command.call.Options.ALL;
 import static io.onlink.command.call.Options.PAGE;
 import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
 import static io.onlink.command.call.Options.with;
 
 import io.onlink.command.call.Command;
@@ -11,10 +10,10 @@ import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
 import java.util.List;
 
-
 /** These commands change the mesh key, and take other hosts out of the mesh. */
 public final class RotationCommands {
-    public static final Option FORCE = Option.optional("--force", "", "Leave hosts behind that cannot get the new key.");
+    public static final Option FORCE =
+            Option.optional("--force", "", "Leave hosts behind that cannot get the new key.");
     public static final Option KEEP_KEY =
             Option.optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");
     public static final Option MEMBER =
@@ -35,28 +34,28 @@ public final class RotationCommands {
                     After a rotation the key is only in the state directory. Run this before you copy or back up the key file.
                     $ onlink key save"""));
 
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                new Command("key", Command.RARE, KEY, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS = List.of(
+            new Command("key", Command.RARE, KEY, """
                         Show or change the keys of the whole mesh.
                         $ onlink key rotate"""),
-                new Command(
-                        "remove",
-                        Command.RARE,
-                        with(PLACE, MEMBER, KEEP_KEY, FORCE, Options.YES, Options.APPROVER),
-                        KeyCommands::remove,
-                        """
+            new Command(
+                    "remove",
+                    Command.RARE,
+                    with(PLACE, MEMBER, KEEP_KEY, FORCE, Options.YES, Options.APPROVER),
+                    KeyCommands::remove,
+                    """
                         Take another host out of the mesh, and change the mesh key.
                         All hosts drop it at once. You then confirm the hosts that get the new key. Can be repeated.
                         It names the join tokens with which a thief could fetch the new key. Revoke those first.
                         $ onlink remove c
                         $ onlink remove c --keep-key"""),
-                new Command(
-                        "forget",
-                        Command.TAKE_OUT,
-                        with(PLACE, GONE, Options.YES, Options.APPROVER),
-                        KeyCommands::forget,
-                        """
+            new Command(
+                    "forget",
+                    Command.TAKE_OUT,
+                    with(PLACE, GONE, Options.YES, Options.APPROVER),
+                    KeyCommands::forget,
+                    """
                         Forget hosts that are gone for good.
                         Without a name, lists all hosts that have lost their routes without leaving. When you confirm, \
                         they raise no alert and do not stop 'onlink key rotate'. They keep the mesh key and can \
@@ -65,6 +64,5 @@ public static final List<Command> COMMANDS = List.of(
                         $ onlink forget b c
                         $ onlink forget"""));
 
- private RotationCommands() {}
-
+    private RotationCommands() {}
 }

@@ -5,7 +5,7 @@ import io.onlink.base.error.Suggestions;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
@@ -63,7 +63,7 @@ public final class Coordinator {
     }
 
     public void list(boolean json, Transcript out) {
-        List<Host> all = new ArrayList<>(List.of(parts.self.host()));
+        List<HostEntry> all = new ArrayList<>(List.of(parts.self.host()));
         all.addAll(parts.hosts.all());
         all.addAll(parts.hosts.refused());
         parts.hosts.removed().stream()
@@ -77,8 +77,8 @@ public final class Coordinator {
         });
     }
 
-    private static List<Host> reachable(List<Host> hosts) {
-        return hosts.stream().filter(host -> host.obstacle().isEmpty()).toList();
+    private static List<HostEntry> reachable(List<HostEntry> hosts) {
+        return hosts.stream().filter(host -> Hosts.obstacle(host).isEmpty()).toList();
     }
 
     /**
@@ -141,12 +141,12 @@ public final class Coordinator {
         target(name, out).ifPresent(host -> out.propose(Removal.statement(host.node())));
     }
 
-    private Optional<Host> target(NodeName name, Transcript out) {
+    private Optional<HostEntry> target(NodeName name, Transcript out) {
         if (name.equals(parts.self.name())) {
             out.fail(name + " is this host; run the command on another one. To leave with the key: onlink reset");
             return Optional.empty();
         }
-        Optional<Host> found = findAnywhere(name);
+        Optional<HostEntry> found = findAnywhere(name);
         if (found.isEmpty()) {
             String similar = Suggestions.suggest(
                     name.text(),
@@ -162,24 +162,24 @@ public final class Coordinator {
      * Looks for the named host among the members, the live hosts that this agent has not accepted as peers, the former
      * members, and the hosts that were removed by command, in that order.
      */
-    private Optional<Host> findAnywhere(NodeName name) {
-        Optional<Host> member = parts.hosts.find(name);
+    private Optional<HostEntry> findAnywhere(NodeName name) {
+        Optional<HostEntry> member = parts.hosts.find(name);
         if (member.isPresent()) {
             return member;
         }
-        for (Host refused : parts.hosts.refused()) {
+        for (HostEntry refused : parts.hosts.refused()) {
             if (refused.name().equals(name)) {
                 return Optional.of(refused);
             }
         }
-        Optional<Host> former = parts.hosts.findFormer(name);
+        Optional<HostEntry> former = parts.hosts.findFormer(name);
         if (former.isPresent()) {
             return former;
         }
         return parts.hosts.exclusions.removals().stream()
                 .filter(removal -> removal.node().name().equals(name))
                 .reduce((older, newer) -> newer)
-                .map(removal -> new Host(removal.node(), Host.State.SILENT, 0));
+                .map(removal -> new HostEntry(removal.node(), HostEntry.State.SILENT, 0));
     }
 
     /**
@@ -188,17 +188,17 @@ public final class Coordinator {
      * passes {@code out} to {@link #rotate}.
      */
     public void remove(NodeName name, String approval, Then then, Transcript out) {
-        Optional<Host> found = target(name, out);
+        Optional<HostEntry> found = target(name, out);
         if (found.isEmpty()) {
             return;
         }
-        Host target = found.get();
+        HostEntry target = found.get();
         // The members are listed before the removal, because a host that joins later may be the removed host under
         // another name, and must not get a new mesh key.
-        List<Host> others = parts.hosts.all().stream()
+        List<HostEntry> others = parts.hosts.all().stream()
                 .filter(host -> !host.name().equals(name))
                 .toList();
-        List<Host> peers = Stream.concat(Stream.of(parts.self.host()), reachable(others).stream())
+        List<HostEntry> peers = Stream.concat(Stream.of(parts.self.host()), reachable(others).stream())
                 .toList();
         Signed order = removals(parts, List.of(new Removal(target.node(), approval)));
         parts.orders.announce(peers, order, receipts -> {
@@ -242,10 +242,10 @@ public final class Coordinator {
                                 why -> out.fail("nothing was removed; this host refuses, because " + why), out::end));
     }
 
-    private static void report(NodeName name, List<Host> others, Map<NodeName, Receipt> receipts, Transcript out) {
+    private static void report(NodeName name, List<HostEntry> others, Map<NodeName, Receipt> receipts, Transcript out) {
         NavigableMap<NodeName, String> missed = new TreeMap<>();
-        for (Host host : others) {
-            Optional<String> obstacle = host.obstacle();
+        for (HostEntry host : others) {
+            Optional<String> obstacle = Hosts.obstacle(host);
             Optional<String> reason = obstacle.isPresent() ? obstacle : Planning.refusal(receipts, host);
             reason.ifPresent(text -> missed.put(host.name(), text));
         }

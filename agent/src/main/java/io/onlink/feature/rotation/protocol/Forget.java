@@ -4,7 +4,7 @@ import io.onlink.base.error.Suggestions;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.status.Problem;
@@ -39,16 +39,17 @@ final class Forget {
      * host joined. With {@code names}, it proposes only those hosts.
      */
     void list(List<NodeName> names) {
-        List<Host> asked = members().filter(host -> host.obstacle().isEmpty()).toList();
+        List<HostEntry> asked =
+                members().filter(host -> Hosts.obstacle(host).isEmpty()).toList();
         Signed question = parts.orders()
                 .sign(Order.newBuilder()
-                        .setRecipients(
-                                OrderCodec.hash(asked.stream().map(Host::name).toList())));
+                        .setRecipients(OrderCodec.hash(
+                                asked.stream().map(HostEntry::name).toList())));
         parts.orders().send(asked, host -> question, Planning.PATIENCE, receipts -> propose(names, receipts));
     }
 
     /** Returns this host and the other members of the mesh, except for the members that have stopped answering. */
-    private Stream<Host> members() {
+    private Stream<HostEntry> members() {
         return Stream.concat(
                 Stream.of(parts.self().host()), parts.hosts().all().stream().filter(host -> !host.isGone()));
     }
@@ -98,13 +99,13 @@ final class Forget {
 
     /** Returns the members that still have their routes, although gossip does not hear their agents. */
     private Stream<NodeName> silent() {
-        return members().filter(host -> host.state() == Host.State.SILENT).map(Host::name);
+        return members().filter(host -> host.state() == HostEntry.State.SILENT).map(HostEntry::name);
     }
 
     /** Ends the job with an error, and returns false, if a name is unknown or belongs to a host whose agent runs. */
     private boolean checkNames(List<NodeName> names, Set<NodeName> gone) {
         List<NodeName> heard = Stream.concat(members(), parts.hosts().refused().stream())
-                .map(Host::name)
+                .map(HostEntry::name)
                 .toList();
         for (NodeName name : new TreeSet<>(names)) {
             if (gone.contains(name)) {
@@ -126,12 +127,12 @@ final class Forget {
     }
 
     void carryOut(Forgetting run) {
-        List<Host> all = members()
+        List<HostEntry> all = members()
                 .filter(host ->
-                        host.state() != Host.State.SILENT || !run.names().contains(host.name()))
+                        host.state() != HostEntry.State.SILENT || !run.names().contains(host.name()))
                 .toList();
         Signed order = order(parts, List.of(run));
-        List<Host> reachable =
+        List<HostEntry> reachable =
                 all.stream().filter(host -> obstacle(host).isEmpty()).toList();
         parts.orders().announce(reachable, order, receipts -> report(run, all, receipts));
     }
@@ -141,13 +142,13 @@ final class Forget {
                 .sign(Order.newBuilder().setStep(Order.Step.FORGET).setForgettings(OrderCodec.lines(runs)));
     }
 
-    private Optional<String> obstacle(Host host) {
-        return parts.hosts().cannotForget(host.name()) ? Optional.of(Host.TOO_OLD) : host.obstacle();
+    private Optional<String> obstacle(HostEntry host) {
+        return parts.hosts().cannotForget(host.name()) ? Optional.of(Hosts.TOO_OLD) : Hosts.obstacle(host);
     }
 
-    private void report(Forgetting run, List<Host> all, Map<NodeName, Receipt> receipts) {
+    private void report(Forgetting run, List<HostEntry> all, Map<NodeName, Receipt> receipts) {
         NavigableMap<NodeName, String> missed = new TreeMap<>();
-        for (Host host : all) {
+        for (HostEntry host : all) {
             Optional<String> obstacle = obstacle(host);
             Optional<String> reason = obstacle.isPresent() ? obstacle : Planning.refusal(receipts, host);
             reason.ifPresent(text -> missed.put(host.name(), text));

@@ -5,7 +5,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.FormerHost;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
 import java.util.Comparator;
@@ -45,62 +45,67 @@ public final class Hosts {
                 .toList();
     }
 
-    Optional<Host> findFormer(NodeName name) {
+    Optional<HostEntry> findFormer(NodeName name) {
         return register.former().stream()
                 .filter(host -> host.node().name().equals(name))
-                .map(host -> new Host(host.node(), Host.State.SILENT, 0))
+                .map(host -> new HostEntry(host.node(), HostEntry.State.SILENT, 0))
                 .findFirst();
     }
 
     /** Returns whether the peer runs a version that is too old for {@code onlink forget}. */
     boolean cannotForget(NodeName name) {
-        Advertisement advert =
-                register.member(name).map(HostRegister.Entry::advert).orElse(null);
-        return advert != null && !advert.features().contains(Feature.FORGETS);
+        return find(name)
+                .filter(host -> !host.isGone() && !host.features().contains(Feature.FORGETS))
+                .isPresent();
     }
 
     /** Returns whether the peer's version passes removals and forgotten hosts on to other hosts. */
     boolean passesNews(NodeName name) {
-        Advertisement advert =
-                register.member(name).map(HostRegister.Entry::advert).orElse(null);
-        return advert != null && advert.features().contains(Feature.PASSES_NEWS);
+        return find(name)
+                .filter(host -> !host.isGone() && host.features().contains(Feature.PASSES_NEWS))
+                .isPresent();
     }
 
     /** Returns the member of the mesh that has this name, even if that member is unreachable. */
-    Optional<Host> find(NodeName name) {
-        return register.member(name).map(Hosts::host);
-    }
-
-    private static Host host(HostRegister.Entry entry) {
-        Advertisement advert = entry.advert();
-        if (advert == null || !entry.heard()) {
-            return new Host(entry.node(), Host.State.SILENT, advert == null ? 0 : advert.boot());
-        }
-        boolean chooses = advert.reservations().wanted().isPresent();
-        return new Host(entry.node(), chooses ? Host.State.CHOOSING : Host.State.ALIVE, advert.boot());
+    Optional<HostEntry> find(NodeName name) {
+        return register.member(name);
     }
 
     /** Returns the peers that this host routes to, and the unreachable hosts that are expected back, sorted by name. */
-    List<Host> all() {
+    List<HostEntry> all() {
         return register.members().stream()
-                .map(Hosts::host)
-                .sorted(Comparator.comparing(Host::name))
+                .sorted(Comparator.comparing(HostEntry::name))
                 .toList();
     }
 
     /** Returns the hosts that are alive according to gossip, but whose advertisements this agent has rejected. */
-    List<Host> refused() {
-        Map<NodeName, Host> hosts = new LinkedHashMap<>();
+    List<HostEntry> refused() {
+        Map<NodeName, HostEntry> hosts = new LinkedHashMap<>();
         heard.stream()
-                .filter(advert -> find(advert.name()).isEmpty() && !advert.name().equals(self) && !exclusions.isRemoved(advert))
-                .forEach(advert -> hosts.put(advert.name(), new Host(KnownNode.of(advert, 0), Host.State.REFUSED, advert.boot())));
+                .filter(advert ->
+                        find(advert.name()).isEmpty() && !advert.name().equals(self) && !exclusions.isRemoved(advert))
+                .forEach(advert -> hosts.put(
+                        advert.name(), new HostEntry(KnownNode.of(advert, 0), HostEntry.State.REFUSED, advert.boot())));
         return List.copyOf(hosts.values());
     }
 
     /** Returns the hosts that were removed from the mesh, but whose agents still take part in gossip. */
-    List<Host> removed() {
+    List<HostEntry> removed() {
         return exclusions.heard().stream()
-                .map(advert -> new Host(KnownNode.of(advert, 0), Host.State.REMOVED, advert.boot()))
+                .map(advert -> new HostEntry(KnownNode.of(advert, 0), HostEntry.State.REMOVED, advert.boot()))
                 .toList();
+    }
+
+    static final String TOO_OLD = "its version is too old";
+
+    /** Returns why a host cannot get an order. */
+    static Optional<String> obstacle(HostEntry host) {
+        return switch (host.state()) {
+            case SILENT -> Optional.of("it is silent");
+            case CHOOSING -> Optional.of("it has no subnet yet");
+            case REFUSED -> Optional.of("its claim is refused");
+            case REMOVED -> Optional.of("it was removed");
+            case ALIVE -> host.node().key().isEmpty() ? Optional.of(TOO_OLD) : Optional.empty();
+        };
     }
 }

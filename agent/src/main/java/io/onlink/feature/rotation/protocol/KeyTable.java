@@ -4,7 +4,7 @@ import io.onlink.base.http.Json;
 import io.onlink.base.key.NodeKey;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.proto.v1.Receipt;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +23,7 @@ final class KeyTable {
 
     private KeyTable() {}
 
-    private record Row(Host host, Optional<Receipt> receipt, long now) {
+    private record Row(HostEntry host, Optional<Receipt> receipt, long now) {
         /** This host's own key has none, nor has that of a refused claim. */
         Optional<Duration> age() {
             long since = host.node().since();
@@ -41,7 +41,7 @@ final class KeyTable {
         }
 
         Optional<String> obstacle() {
-            return host.obstacle()
+            return Hosts.obstacle(host)
                     .or(() -> receipt.isEmpty()
                             ? Optional.of(Planning.NO_ANSWER)
                             : Optional.of(Planning.NO_SETTING)
@@ -75,15 +75,15 @@ final class KeyTable {
     }
 
     /** The newest key is last. */
-    private static Stream<Row> rows(List<Host> hosts, Map<NodeName, Receipt> receipts, long now) {
+    private static Stream<Row> rows(List<HostEntry> hosts, Map<NodeName, Receipt> receipts, long now) {
         return hosts.stream()
-                .sorted(Comparator.comparingLong((Host host) -> host.node().since())
-                        .thenComparing(Host::name))
+                .sorted(Comparator.comparingLong((HostEntry host) -> host.node().since())
+                        .thenComparing(HostEntry::name))
                 .map(host -> new Row(host, Optional.ofNullable(receipts.get(host.name())), now));
     }
 
     /** {@code now} is in seconds since 1970. */
-    static String text(List<Host> hosts, Map<NodeName, Receipt> receipts, long now) {
+    static String text(List<HostEntry> hosts, Map<NodeName, Receipt> receipts, long now) {
         List<List<String>> lines = new ArrayList<>();
         lines.add(List.of("NAME", "NODE IP", "NODE KEY", "AGE", "MESH KEYS", ""));
         rows(hosts, receipts, now).forEach(row -> lines.add(row.cells()));
@@ -100,7 +100,7 @@ final class KeyTable {
                 .collect(Collectors.joining());
     }
 
-    static String json(List<Host> hosts, Map<NodeName, Receipt> receipts, long now) {
+    static String json(List<HostEntry> hosts, Map<NodeName, Receipt> receipts, long now) {
         return Json.lines(rows(hosts, receipts, now).map(Row::json).toList());
     }
 

@@ -3,7 +3,7 @@ package io.onlink.feature.rotation.protocol;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.Forgetting;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.proto.v1.Signed;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class News {
     private final Set<Record> passedOn = new HashSet<>();
 
     /** The followers at the last call of {@link #spread}. They have been told. */
-    private Set<Host> told = Set.of();
+    private Set<HostEntry> told = Set.of();
 
     News(Coordinator.Parts parts, RandomGenerator random) {
         this.parts = parts;
@@ -56,9 +56,9 @@ final class News {
         if (removals.isEmpty() && runs.isEmpty()) {
             return;
         }
-        List<Host> ring = ring();
-        Set<Host> followers = followers(ring);
-        Set<Host> receivers = new LinkedHashSet<>(followers);
+        List<HostEntry> ring = ring();
+        Set<HostEntry> followers = followers(ring);
+        Set<HostEntry> receivers = new LinkedHashSet<>(followers);
         if (!hasNews(Stream.<Record>concat(removals.stream(), runs.stream()).collect(Collectors.toSet()))) {
             receivers.removeIf(host -> told.contains(host) && !arrived.contains(host.name()));
         } else if (!ring.isEmpty()) {
@@ -69,8 +69,8 @@ final class News {
             tell(receivers, () -> Coordinator.removals(parts, removals));
         }
         if (!runs.isEmpty()) {
-            receivers.removeIf(
-                    host -> host.state() == Host.State.REMOVED || parts.hosts().cannotForget(host.name()));
+            receivers.removeIf(host ->
+                    host.state() == HostEntry.State.REMOVED || parts.hosts().cannotForget(host.name()));
             tell(receivers, () -> Forget.order(parts, runs));
         }
     }
@@ -86,24 +86,26 @@ final class News {
      * Returns the hosts that can get an order, beginning after this host. Removed hosts that still gossip are among
      * them, because they leave when they learn of their removal.
      */
-    private List<Host> ring() {
+    private List<HostEntry> ring() {
         NodeName self = parts.self().name();
-        List<Host> ring = new ArrayList<>(parts.hosts().all());
-        ring.removeIf(host -> host.obstacle().isPresent());
+        List<HostEntry> ring = new ArrayList<>(parts.hosts().all());
+        ring.removeIf(host -> Hosts.obstacle(host).isPresent());
         parts.hosts().removed().stream()
                 .filter(host -> host.node().key().isPresent())
                 .forEach(ring::add);
-        ring.sort(Comparator.comparing((Host host) -> host.name().compareTo(self) < 0)
-                .thenComparing(Host::name));
+        ring.sort(Comparator.comparing((HostEntry host) -> host.name().compareTo(self) < 0)
+                .thenComparing(HostEntry::name));
         return ring;
     }
 
-    private Set<Host> followers(List<Host> ring) {
-        Set<Host> followers = new LinkedHashSet<>();
+    private Set<HostEntry> followers(List<HostEntry> ring) {
+        Set<HostEntry> followers = new LinkedHashSet<>();
         int passers = 0;
-        for (Host host : ring) {
+        for (HostEntry host : ring) {
             followers.add(host);
-            if (host.state() == Host.State.ALIVE && parts.hosts().passesNews(host.name()) && ++passers == FOLLOWERS) {
+            if (host.state() == HostEntry.State.ALIVE
+                    && parts.hosts().passesNews(host.name())
+                    && ++passers == FOLLOWERS) {
                 break;
             }
         }
@@ -111,7 +113,7 @@ final class News {
     }
 
     /** The repeats also cover the time in which a receiver ignores this host, because gossip has not named it yet. */
-    private void tell(Set<Host> hosts, Supplier<Signed> news) {
+    private void tell(Set<HostEntry> hosts, Supplier<Signed> news) {
         if (!hosts.isEmpty()) {
             Signed order = news.get();
             parts.orders().send(hosts, host -> order, Orders.UNNOTICED_OUTAGE, any -> {});

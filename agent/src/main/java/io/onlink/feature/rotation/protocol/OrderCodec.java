@@ -9,7 +9,7 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.key.Purpose;
 import io.onlink.base.key.Sha256;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.feature.report.Requests;
 import io.onlink.proto.v1.Signed;
@@ -32,7 +32,7 @@ final class OrderCodec {
                 .build();
     }
 
-    static boolean isFrom(Host host, Signed signed, Purpose purpose) {
+    static boolean isFrom(HostEntry host, Signed signed, Purpose purpose) {
         var key = host.node().key();
         return key.isPresent()
                 && key.get()

@@ -7,7 +7,7 @@ import io.onlink.base.message.Attempt;
 import io.onlink.base.message.Round;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
@@ -74,8 +74,8 @@ public final class Orders {
      * @param done gets the receipts that have arrived, by sender
      */
     void send(
-            Collection<Host> to,
-            Function<Host, Signed> order,
+            Collection<HostEntry> to,
+            Function<HostEntry, Signed> order,
             Duration patience,
             Consumer<Map<NodeName, Receipt>> done) {
         Delivery delivery = new Delivery(to, order, patience, done);
@@ -96,9 +96,9 @@ public final class Orders {
      * {@code done}. The order is then repeated for the members that have not answered, because their outage may be too
      * short for gossip to notice.
      */
-    void announce(List<Host> to, Signed order, Consumer<Map<NodeName, Receipt>> done) {
+    void announce(List<HostEntry> to, Signed order, Consumer<Map<NodeName, Receipt>> done) {
         send(to, host -> order, Planning.PATIENCE, receipts -> {
-            List<Host> missed = to.stream()
+            List<HostEntry> missed = to.stream()
                     .filter(host -> !receipts.containsKey(host.name()))
                     .toList();
             if (!missed.isEmpty() && Planning.refusal(receipts, self.host()).isEmpty()) {
@@ -135,7 +135,7 @@ public final class Orders {
      * This record has a signed request, its receiver, and the request's hash, which the reply must quote. Records with
      * the same request share one copy of it, because a request can be long.
      */
-    private record Letter(Host to, Signed order, ByteString hash) {}
+    private record Letter(HostEntry to, Signed order, ByteString hash) {}
 
     /** This class tracks the requests that one call of {@link #send} sends, and the replies (receipts) to them. */
     private final class Delivery {
@@ -150,18 +150,18 @@ public final class Orders {
          */
         private final Set<NodeName> others = new HashSet<>();
 
-        private final Function<Host, Signed> order;
-        private final Round<Host> round;
+        private final Function<HostEntry, Signed> order;
+        private final Round<HostEntry> round;
         private final Consumer<Map<NodeName, Receipt>> done;
 
         Delivery(
-                Collection<Host> to,
-                Function<Host, Signed> order,
+                Collection<HostEntry> to,
+                Function<HostEntry, Signed> order,
                 Duration patience,
                 Consumer<Map<NodeName, Receipt>> done) {
             this.order = order;
             this.done = done;
-            List<Host> peers =
+            List<HostEntry> peers =
                     to.stream().filter(host -> !host.equals(self.host())).toList();
             this.round =
                     new Round<>(peers, new Round.Pace(PER_TICK, REPEAT, patience.dividedBy(REPEAT)), this::transmit);
@@ -171,14 +171,14 @@ public final class Orders {
          * Returns the signed request that tells {@code host} what to do, such as to rotate the mesh key. It is created
          * on first use, so that signing for all hosts of a large mesh at once does not block the calling thread.
          */
-        Letter letterTo(Host host) {
+        Letter letterTo(HostEntry host) {
             return open.computeIfAbsent(host.name(), name -> {
                 Signed signed = order.apply(host);
                 return new Letter(host, signed, OrderCodec.hash(signed.toByteArray()));
             });
         }
 
-        boolean awaits(Host host) {
+        boolean awaits(HostEntry host) {
             return host.equals(self.host()) || round.awaits(host);
         }
 
@@ -187,7 +187,7 @@ public final class Orders {
          * this host possibly overlooked when it chose the request's receivers. To save memory, the stored reply keeps
          * only the host names that no earlier reply had.
          */
-        void take(Host sender, Receipt receipt) {
+        void take(HostEntry sender, Receipt receipt) {
             open.remove(sender.name());
             round.answered(sender);
             List<NodeName> news = OrderCodec.names(receipt.getOthers()).stream()
@@ -227,8 +227,8 @@ public final class Orders {
          * receiver is addressed by boot id (the id of an agent run), which is looked up for each attempt, because it
          * changes when the receiver's agent restarts.
          */
-        private void transmit(Host to, Attempt attempt) {
-            Host latest = hosts.find(to.name()).orElse(to);
+        private void transmit(HostEntry to, Attempt attempt) {
+            HostEntry latest = hosts.find(to.name()).orElse(to);
             boolean sameKey = latest.node().key().equals(to.node().key());
             long boot = sameKey && !latest.isGone() ? latest.boot() : to.boot();
             link.send(boot, FrameType.ORDER, letterTo(to).order.toByteArray(), attempt);

@@ -2,7 +2,7 @@ package io.onlink.feature.rotation.protocol;
 
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.FormerHost;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.status.Problem;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
@@ -48,20 +48,20 @@ final class Planning {
     }
 
     /** {@code known} are the other hosts when the command began. */
-    void start(List<Host> known) {
-        List<Host> asked = new ArrayList<>(List.of(parts.self().host()));
-        for (Host host : known) {
-            host.obstacle().ifPresentOrElse(reason -> obstacles.put(host.name(), reason), () -> asked.add(host));
+    void start(List<HostEntry> known) {
+        List<HostEntry> asked = new ArrayList<>(List.of(parts.self().host()));
+        for (HostEntry host : known) {
+            Hosts.obstacle(host).ifPresentOrElse(reason -> obstacles.put(host.name(), reason), () -> asked.add(host));
         }
         parts.hosts()
                 .refused()
-                .forEach(host -> excluded.put(host.name(), host.obstacle().orElseThrow()));
+                .forEach(host -> excluded.put(host.name(), Hosts.obstacle(host).orElseThrow()));
         asked.forEach(host -> excluded.remove(host.name()));
         Order.Builder question = Order.newBuilder();
         // The lists can be long, and a refusal does not need them.
         if (obstacles.isEmpty() || options.force()) {
             question.setRecipients(
-                            OrderCodec.hash(asked.stream().map(Host::name).toList()))
+                            OrderCodec.hash(asked.stream().map(HostEntry::name).toList()))
                     .setLeftBehind(OrderCodec.lines(leftBehind().keySet()));
         }
         Signed order = parts.orders().sign(question);
@@ -74,9 +74,9 @@ final class Planning {
         return all;
     }
 
-    private void decide(List<Host> asked, Map<NodeName, Receipt> receipts) {
-        List<Host> recipients = new ArrayList<>();
-        for (Host host : asked) {
+    private void decide(List<HostEntry> asked, Map<NodeName, Receipt> receipts) {
+        List<HostEntry> recipients = new ArrayList<>();
+        for (HostEntry host : asked) {
             Optional<String> reason = refusal(receipts, host)
                     .or(() -> Optional.ofNullable(receipts.get(host.name()))
                             .filter(receipt -> !receipt.getAcceptsKeys())
@@ -117,16 +117,16 @@ final class Planning {
         out.propose(new RotationPlan(ballot, recipients, leftBehind(), options));
     }
 
-    private void refuse(List<Host> recipients) {
+    private void refuse(List<HostEntry> recipients) {
         String text = "the key was not changed, because these hosts cannot get a new one:\n" + list(obstacles)
                 + "Start, upgrade or set up those hosts. --force leaves them behind.";
         List<NodeName> gone = obstacles.keySet().stream()
                 .filter(name -> !name.equals(parts.self().name()))
-                .filter(name -> parts.hosts().find(name).map(Host::isGone).orElse(true))
+                .filter(name -> parts.hosts().find(name).map(HostEntry::isGone).orElse(true))
                 .toList();
         String forget = " If hosts are gone for good, run '" + Problem.forget(gone) + "'.";
         List<NodeName> older = recipients.stream()
-                .map(Host::name)
+                .map(HostEntry::name)
                 .filter(parts.hosts()::cannotForget)
                 .toList();
         if (gone.stream().anyMatch(name -> parts.hosts().find(name).isEmpty()) && !older.isEmpty()) {
@@ -165,7 +165,7 @@ final class Planning {
     }
 
     /** Why a host has not carried out an order. */
-    static Optional<String> refusal(Map<NodeName, Receipt> receipts, Host host) {
+    static Optional<String> refusal(Map<NodeName, Receipt> receipts, HostEntry host) {
         Receipt receipt = receipts.get(host.name());
         return receipt == null
                 ? Optional.of(NO_ANSWER)
@@ -174,7 +174,7 @@ final class Planning {
 
     /** The hosts that others know, and that the rotation does not. */
     static NavigableMap<NodeName, String> strangers(
-            Map<NodeName, Receipt> receipts, List<Host> recipients, Collection<NodeName> leftBehind) {
+            Map<NodeName, Receipt> receipts, List<HostEntry> recipients, Collection<NodeName> leftBehind) {
         NavigableMap<NodeName, String> found = new TreeMap<>();
         receipts.forEach((witness, receipt) -> OrderCodec.names(receipt.getOthers())
                 .forEach(name ->

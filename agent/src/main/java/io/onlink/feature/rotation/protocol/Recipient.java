@@ -10,7 +10,7 @@ import io.onlink.base.key.Purpose;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.Forgetting;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.StoredKeys;
@@ -119,11 +119,11 @@ public final class Recipient {
         Signed signed = OrderCodec.parse(Signed.parser(), frame).orElse(Signed.getDefaultInstance());
         Order order =
                 OrderCodec.parse(Order.parser(), signed.getBody().toByteArray()).orElse(Order.getDefaultInstance());
-        Optional<Host> named = OrderCodec.name(order.getSender()).flatMap(this::find);
+        Optional<HostEntry> named = OrderCodec.name(order.getSender()).flatMap(this::find);
         if (named.isEmpty()) {
             return Optional.empty();
         }
-        Host sender = named.get();
+        HostEntry sender = named.get();
         boolean isMember = !sender.isGone() && !hosts.exclusions.isRemoved(sender.node());
         if (!isMember || !OrderCodec.isFrom(sender, signed, Purpose.ORDER)) {
             return Optional.empty();
@@ -139,7 +139,7 @@ public final class Recipient {
                 case REMOVE -> remove(order, sender);
                 case FORGET -> forget(order);
                 case PROMISE, INSTALL, USE, RETIRE -> rotate(order, signed, sender);
-                case UNRECOGNIZED -> throw new Refusal(Host.TOO_OLD, false);
+                case UNRECOGNIZED -> throw new Refusal(Hosts.TOO_OLD, false);
             }
         } catch (Refusal e) {
             receipt.setRefusal(String.valueOf(e.getMessage())).setSuperseded(e.superseded);
@@ -155,7 +155,7 @@ public final class Recipient {
                 OrderCodec.sign(receipt.build(), Purpose.RECEIPT, self.keys()).toByteArray());
     }
 
-    private Optional<Host> find(NodeName name) {
+    private Optional<HostEntry> find(NodeName name) {
         return name.equals(self.name()) ? Optional.of(self.host()) : hosts.find(name);
     }
 
@@ -182,21 +182,21 @@ public final class Recipient {
             return List.of();
         }
         Set<NodeName> left = Set.copyOf(OrderCodec.names(order.getLeftBehind()));
-        List<Host> known = Stream.concat(hosts.all().stream(), Stream.of(self.host()))
+        List<HostEntry> known = Stream.concat(hosts.all().stream(), Stream.of(self.host()))
                 .filter(host -> !left.contains(host.name()))
                 .toList();
         List<NodeName> heard = known.stream()
-                .filter(host -> host.state() != Host.State.SILENT)
-                .map(Host::name)
+                .filter(host -> host.state() != HostEntry.State.SILENT)
+                .map(HostEntry::name)
                 .toList();
         boolean same = OrderCodec.hash(heard).equals(order.getRecipients());
         return known.stream()
-                .filter(host -> !same || host.state() == Host.State.SILENT)
-                .map(Host::name)
+                .filter(host -> !same || host.state() == HostEntry.State.SILENT)
+                .map(HostEntry::name)
                 .toList();
     }
 
-    private void remove(Order order, Host sender) throws Refusal {
+    private void remove(Order order, HostEntry sender) throws Refusal {
         List<Removal> removals;
         try {
             removals = order.getRemovals()
@@ -267,7 +267,7 @@ public final class Recipient {
         }
     }
 
-    private void rotate(Order order, Signed signed, Host sender) throws Refusal {
+    private void rotate(Order order, Signed signed, HostEntry sender) throws Refusal {
         Ballot ballot =
                 Ballot.parse(order.getBallot()).orElseThrow(() -> new Refusal("it cannot read the order", false));
         if (!sender.node().key().equals(Optional.of(ballot.coordinator()))) {
@@ -317,7 +317,7 @@ public final class Recipient {
         return isCurrent(ballot) && promised().map(ballot::isAfter).orElse(true);
     }
 
-    private void install(Order order, Signed signed, Taken next, Host sender) throws Refusal {
+    private void install(Order order, Signed signed, Taken next, HostEntry sender) throws Refusal {
         Optional<MeshKey> opened =
                 box == null ? Optional.empty() : box.open(signed.getSealedKey().toByteArray());
         if (opened.isEmpty() || !OrderCodec.hash(opened.get()).equals(order.getKeyHash())) {
@@ -338,7 +338,7 @@ public final class Recipient {
         listener.keysChanged("added the mesh key " + key, sender.name());
     }
 
-    private void retire(Order order, Taken next, Host sender) throws Refusal {
+    private void retire(Order order, Taken next, HostEntry sender) throws Refusal {
         MeshKey key = newKey(order);
         save(List.of(key), next);
         List<NodeName> left = OrderCodec.names(order.getLeftBehind());
@@ -350,7 +350,7 @@ public final class Recipient {
     }
 
     private Set<NodeName> names() {
-        return hosts.all().stream().map(Host::name).collect(Collectors.toSet());
+        return hosts.all().stream().map(HostEntry::name).collect(Collectors.toSet());
     }
 
     private MeshKey newKey(Order order) throws Refusal {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.onlink.base.crypto.KeyBox;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.status.Problem;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Order.Step;
@@ -34,7 +34,7 @@ final class Rotation {
     private final String approval;
     private final MeshKey key;
     private final Transcript out;
-    private final List<Host> recipients;
+    private final List<HostEntry> recipients;
     private final NavigableMap<NodeName, String> leftBehind;
 
     Rotation(Coordinator.Parts parts, RotationPlan plan, String approval, MeshKey key, Transcript out) {
@@ -62,7 +62,7 @@ final class Rotation {
     }
 
     private void take(Step step, Map<NodeName, Receipt> before) {
-        List<Host> removed = recipients.stream()
+        List<HostEntry> removed = recipients.stream()
                 .filter(host -> parts.hosts().exclusions.isRemoved(host.node()))
                 .toList();
         if (!removed.isEmpty()) {
@@ -76,7 +76,7 @@ final class Rotation {
                 .setKeyHash(OrderCodec.hash(key))
                 .setLeftBehind(OrderCodec.lines(leftBehind.keySet()))
                 .setRecipients(
-                        OrderCodec.hash(recipients.stream().map(Host::name).toList()));
+                        OrderCodec.hash(recipients.stream().map(HostEntry::name).toList()));
         if (step == Step.INSTALL) {
             Stream<String> inUse = before.values().stream()
                     .flatMap(receipt ->

@@ -1,7 +1,7 @@
 package io.onlink.feature.rotation.protocol;
 
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import java.util.List;
 import java.util.Map;
 
@@ -11,7 +11,7 @@ import java.util.Map;
  * @param recipients the only hosts that get the new key, this one included
  * @param leftBehind the other hosts, each with the reason
  */
-record RotationPlan(Ballot ballot, List<Host> recipients, Map<NodeName, String> leftBehind, Options options) {
+record RotationPlan(Ballot ballot, List<HostEntry> recipients, Map<NodeName, String> leftBehind, Options options) {
     /**
      * Whom a rotation may leave behind.
      *

@@ -2,7 +2,7 @@ package io.onlink.feature.rotation.protocol;
 
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.feature.grants.Authority;
 import java.util.Optional;
 
@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param acceptsKeys the setting accept-keys
  */
-public record Self(Host host, NodeKeyPair keys, boolean acceptsKeys, Optional<Authority> authority) {
+public record Self(HostEntry host, NodeKeyPair keys, boolean acceptsKeys, Optional<Authority> authority) {
     NodeName name() {
         return host.name();
     }

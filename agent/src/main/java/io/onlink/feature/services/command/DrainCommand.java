@@ -56,7 +56,9 @@ public final class DrainCommand {
     public static int run(Invocation call) throws ConfigException, ExitException {
         String service;
         try {
-            service = call.values(ServiceCommands.DRAINED).isEmpty() ? "" : ServiceNames.name(call.value(ServiceCommands.DRAINED, ""));
+            service = call.values(ServiceCommands.DRAINED).isEmpty()
+                    ? ""
+                    : ServiceNames.name(call.value(ServiceCommands.DRAINED, ""));
         } catch (IllegalArgumentException e) {
             throw ExitException.config(Problem.printable(String.valueOf(e.getMessage())));
         }
@@ -64,7 +66,10 @@ public final class DrainCommand {
             throw ExitException.config("--until-restart drains all services; give it no service, and no --undo");
         }
         DrainCommand command = new DrainCommand(call, AgentLookup.exact(call), service);
-        return call.written(call.has(ServiceCommands.UNDO) ? command.undo() : command.drain(call.has(ServiceCommands.UNTIL_RESTART)));
+        return call.written(
+                call.has(ServiceCommands.UNDO)
+                        ? command.undo()
+                        : command.drain(call.has(ServiceCommands.UNTIL_RESTART)));
     }
 
     private int drain(boolean untilRestart) throws ExitException {

@@ -1,13 +1,10 @@
 package io.onlink.feature.services.command;
 
-import static io.onlink.command.call.Options.ALL;
 import static io.onlink.command.call.Options.PAGE;
 import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
 import static io.onlink.command.call.Options.with;
 
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
 import io.onlink.base.error.ExitException;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Invocation;
@@ -15,10 +12,7 @@ import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.Printout;
-import io.onlink.feature.boot.EarlyWorkloads;
 import java.util.List;
-import java.util.Map;
-
 
 /** These commands list services and drain them. */
 public final class ServiceCommands {
@@ -28,18 +22,17 @@ public final class ServiceCommands {
     public static final Option UNTIL_RESTART = Option.optional(
             "--until-restart", "", "Drain all services until the agent starts again, and wait only 5 s for the peers.");
 
-
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                new Command("services", Command.DETAILS, PAGE, ServiceCommands::services, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS = List.of(
+            new Command("services", Command.DETAILS, PAGE, ServiceCommands::services, """
                         List the services with their instances and hosts.
                         $ onlink services --json"""),
-                new Command(
-                        "drain",
-                        Command.RARE,
-                        with(PLACE, DRAINED, UNDO, UNTIL_RESTART, Options.YES),
-                        DrainCommand::run,
-                        """
+            new Command(
+                    "drain",
+                    Command.RARE,
+                    with(PLACE, DRAINED, UNDO, UNTIL_RESTART, Options.YES),
+                    DrainCommand::run,
+                    """
                         Take this host's instances out of DNS, before you stop them.
                         Waits up to 30 s for the name servers of all hosts, and then 5 s for the caches of clients.
                         Ends with exit status 1 if a host has not confirmed. The drain lasts until --undo.
@@ -47,11 +40,11 @@ public static final List<Command> COMMANDS = List.of(
                         $ onlink drain web
                         $ onlink drain web --undo"""));
 
- private ServiceCommands() {}
+    private ServiceCommands() {}
 
-private static int services(Invocation call) throws ConfigException, ExitException {
- return new ServicesClient(AgentLookup.find(call)).services(Printout.Style.of(call)).show(call);
-}
-
-
+    private static int services(Invocation call) throws ConfigException, ExitException {
+        return new ServicesClient(AgentLookup.find(call))
+                .services(Printout.Style.of(call))
+                .show(call);
+    }
 }

@@ -9,7 +9,6 @@ import io.onlink.feature.services.Listing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-
 /** This client asks the agent about services. It follows the rules of {@link AgentClient}. */
 public record ServicesClient(AgentClient agent) {
     public Printout services(Printout.Style style) throws ExitException {
@@ -32,7 +31,8 @@ public record ServicesClient(AgentClient agent) {
 
     /** Returns the instances, name servers and drained services that the agent knows. */
     public ServiceFacts serviceFacts() throws ExitException {
-        return agent.value("/v1/services.json", "/v1/drain.json", (services, drain) -> ServiceFacts.parse(drain, services));
+        return agent.value(
+                "/v1/services.json", "/v1/drain.json", (services, drain) -> ServiceFacts.parse(drain, services));
     }
 
     /** Takes this host's instances of a service out of DNS, or puts them back. The empty name stands for all. */
@@ -58,5 +58,4 @@ public record ServicesClient(AgentClient agent) {
                                 .anyMatch(one -> one.text("name").equals(name)))
                 .orElse(false);
     }
-
 }

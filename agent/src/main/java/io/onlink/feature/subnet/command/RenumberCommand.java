@@ -1,10 +1,6 @@
 package io.onlink.feature.subnet.command;
 
-import static io.onlink.command.call.Options.ALL;
-import static io.onlink.command.call.Options.PAGE;
 import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
-import static io.onlink.command.call.Options.with;
 
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.error.ExitException;
@@ -21,19 +17,17 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-
 /** The command {@code onlink renumber} lets this host choose another subnet. */
 public final class RenumberCommand {
 
-
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                new Command("renumber", Command.RARE, PLACE, RenumberCommand::renumber, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS =
+            List.of(new Command("renumber", Command.RARE, PLACE, RenumberCommand::renumber, """
                         Choose another subnet, if another host has this one's.
                         Needs subnet: auto. This host's workloads then need new addresses.
                         $ onlink renumber"""));
 
- private RenumberCommand() {}
+    private RenumberCommand() {}
 
     /** Returns when the agent has its new subnet, because a restart before that would bring the old one back. */
     private static int renumber(Invocation call) throws ConfigException, ExitException {
@@ -53,5 +47,4 @@ public static final List<Command> COMMANDS = List.of(
         }
         return 0;
     }
-
 }

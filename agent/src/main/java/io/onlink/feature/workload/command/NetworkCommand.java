@@ -1,9 +1,6 @@
 package io.onlink.feature.workload.command;
 
-import static io.onlink.command.call.Options.ALL;
-import static io.onlink.command.call.Options.PAGE;
 import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
 import static io.onlink.command.call.Options.with;
 
 import io.onlink.base.config.ConfigException;
@@ -19,26 +16,24 @@ import io.onlink.feature.workload.Network;
 import java.io.PrintStream;
 import java.util.List;
 
-
 /** The command {@code onlink network} connects a container runtime to the mesh. */
 public final class NetworkCommand {
     public static final Option RUNTIME = Option.required(
             "",
             "RUNTIME",
             "docker, podman or cni. docker-27 is another name of docker. Without it, --apply takes Docker if that runs, or else Podman.");
-    public static final Option APPLY = Option.optional("--apply", "", "Create or update the network instead of printing how.");
+    public static final Option APPLY =
+            Option.optional("--apply", "", "Create or update the network instead of printing how.");
 
-
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                new Command(
-                        "network", Command.CHANGE, with(PLACE, RUNTIME, APPLY), NetworkCommand::network, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS =
+            List.of(new Command("network", Command.CHANGE, with(PLACE, RUNTIME, APPLY), NetworkCommand::network, """
                         Connect Docker, Podman or CNI to the mesh.
                         Without --apply, prints the commands or the file that do it.
                         $ onlink network docker --apply
                         $ onlink network podman --apply"""));
 
- private NetworkCommand() {}
+    private NetworkCommand() {}
 
     private static int network(Invocation call) throws ConfigException, ExitException {
         String label = call.value(RUNTIME, "");
@@ -66,5 +61,4 @@ public static final List<Command> COMMANDS = List.of(
             err.println("onlink: warning: Podman's network stays as it is: " + e.text());
         }
     }
-
 }

@@ -13,25 +13,26 @@ import io.onlink.feature.workload.NetworkFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
-
 /** This client asks the agent for the network of the workloads. It follows the rules of {@link AgentClient}. */
 public record WorkloadClient(AgentClient agent) {
-/** Returns the network, and fails if the agent objects to this runtime. It ignores the script in the answer. */
- public Network network(ContainerRuntime runtime) throws ExitException {
-   var unused = agent.page("/v1/network/" + runtime.label());
-   return network();
- }
+    /** Returns the network, and fails if the agent objects to this runtime. It ignores the script in the answer. */
+    public Network network(ContainerRuntime runtime) throws ExitException {
+        var unused = agent.page("/v1/network/" + runtime.label());
+        return network();
+    }
 
- /** Returns the network that follows from the agent's settings and its file {@code subnet.env}. */
- public Network network() throws ExitException {
-   try {
-     Config config = agent.value("/v1/settings", Answers.Settings::parse).config(Path.of("/dev/null"));
-     AgentLocation place = agent.location();
-     return agent.parse(new NetworkFiles(place.runDir(), place.stateDir()).readEnvironment(), text -> Network.ofEnvironment(config, text));
-   } catch (ConfigException e) {
-     throw agent.invalid(String.valueOf(e.getMessage()));
-   } catch (IOException e) {
-     throw agent.invalid("subnet.env: " + IoErrors.text(e));
-   }
- }
+    /** Returns the network that follows from the agent's settings and its file {@code subnet.env}. */
+    public Network network() throws ExitException {
+        try {
+            Config config = agent.value("/v1/settings", Answers.Settings::parse).config(Path.of("/dev/null"));
+            AgentLocation place = agent.location();
+            return agent.parse(
+                    new NetworkFiles(place.runDir(), place.stateDir()).readEnvironment(),
+                    text -> Network.ofEnvironment(config, text));
+        } catch (ConfigException e) {
+            throw agent.invalid(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw agent.invalid("subnet.env: " + IoErrors.text(e));
+        }
+    }
 }

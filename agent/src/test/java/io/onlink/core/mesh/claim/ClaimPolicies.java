@@ -12,6 +12,7 @@ public final class ClaimPolicies {
     private ClaimPolicies() {}
 
     public static ClaimPolicy of(List<Prefix> overlay, int minPrefixLength, Optional<Authority> authority) {
-        return new ClaimPolicy(overlay, new PrefixLengths(minPrefixLength, minPrefixLength), authority,Lans.accepting(List.of()));
+        return new ClaimPolicy(
+                overlay, new PrefixLengths(minPrefixLength, minPrefixLength), authority, Lans.accepting(List.of()));
     }
 }

@@ -5,17 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.KeyedClaim;
-import io.onlink.feature.grants.Authority;
 import io.onlink.core.mesh.grant.Grants;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.feature.grants.Authority;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mesh with the authority "ours". */
@@ -58,5 +56,4 @@ class ClaimPolicyTest {
         assertThat(policy.refuse(b.ranked(count, 1)).map(Rejection::reason)).contains(Rejection.Reason.OVERFLOW);
         assertThat(policy.refuse(b.ranked(1, count)).map(Rejection::reason)).contains(Rejection.Reason.OVERFLOW);
     }
-
 }

@@ -19,7 +19,8 @@ class Ipv6ClaimsTest {
     private static final ClaimPolicy RULES = new ClaimPolicy(
             List.of(Prefix.parse("10.42.0.0/16"), Prefix.parse("f000::/4")),
             new PrefixLengths(8, 48),
-            Optional.empty(),Lans.accepting(List.of()));
+            Optional.empty(),
+            Lans.accepting(List.of()));
     private static final String A = "a 172.16.0.1 10.42.1.0/24 fd42:1::/64";
     private static final String B = "b 172.16.0.2 fd42:2::/64";
 

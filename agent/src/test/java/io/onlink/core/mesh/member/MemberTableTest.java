@@ -35,15 +35,16 @@ class MemberTableTest {
     private static final Duration HOLD = Duration.ofSeconds(60);
 
     private final HostRegister register = HostRegister.inMemory();
- private final SubnetAnswers answers = new SubnetAnswers(register, new NoGossip(), false, 0);
- private MemberTable peers = table(false, true);
+    private final SubnetAnswers answers = new SubnetAnswers(register, new NoGossip(), false, 0);
+    private MemberTable peers = table(false, true);
 
- private MemberTable table(boolean holdLimitsTunnel, boolean keepWhenIsolated) {
+    private MemberTable table(boolean holdLimitsTunnel, boolean keepWhenIsolated) {
         return new MemberTable(
                 new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true),
                 KeyProofs.none(),
                 register,
-                name -> false,answers);
+                name -> false,
+                answers);
     }
 
     private static long at(double seconds) {
@@ -96,7 +97,8 @@ class MemberTableTest {
                 new MemberTable.Policy(HOLD, false, true, claim -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                B.name()::equals,new MemberTable.Observer() {});
+                B.name()::equals,
+                new MemberTable.Observer() {});
         gossip(0, B, C, D);
         gossip(10, C, D);
         ask(10, NO_ANSWER);
@@ -125,7 +127,8 @@ class MemberTableTest {
                 new MemberTable.Policy(HOLD, false, true, claim -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                B.name()::equals,new MemberTable.Observer() {});
+                B.name()::equals,
+                new MemberTable.Observer() {});
         gossip(0, B.attached(lan), C, D);
         gossip(10, C, D);
         ask(10, Reachability.LATE);

@@ -38,7 +38,8 @@ class NodeKeyCheckTest {
             new MemberTable.Policy(Duration.ofMinutes(5), false, true, claim -> true),
             KeyProofs.none(),
             HostRegister.inMemory(),
-            name -> false,new MemberTable.Observer() {});
+            name -> false,
+            new MemberTable.Observer() {});
     private final Exclusions exclusions = Exclusions.none();
     private final List<Advertisement> asked = new ArrayList<>();
     private final List<Advertisement> confirmed = new ArrayList<>();

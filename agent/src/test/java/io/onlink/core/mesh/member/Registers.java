@@ -1,5 +1,6 @@
 package io.onlink.core.mesh.member;
 
+import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.ListFile;
@@ -7,6 +8,7 @@ import io.onlink.core.state.StateDirectory;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -32,9 +34,9 @@ public final class Registers {
      */
     public static void pass(HostRegister register, Collection<Advertisement> peers, Set<NodeName> silent) {
         Set<NodeName> names = peers.stream().map(Advertisement::name).collect(Collectors.toSet());
-        for (HostRegister.Entry host : register.members()) {
-            if (host.advert() != null && !names.contains(host.node().name())) {
-                lose(register, host.advert(), Departure.Cause.NO_ANSWER);
+        for (HostEntry host : register.members()) {
+            if (!host.isGone() && !names.contains(host.name())) {
+                lose(register, host.name(), register.lastSubnets(host.name()), Departure.Cause.NO_ANSWER);
             }
         }
         peers.forEach(peer -> register.routed(peer, !silent.contains(peer.name())));
@@ -47,8 +49,12 @@ public final class Registers {
      * peer's subnets for the peer's return.
      */
     public static void lose(HostRegister register, Advertisement peer, Departure.Cause cause) {
-        register.lost(peer.name(), cause);
-        register.reserve(peer.name(), peer.subnets());
+        lose(register, peer.name(), peer.subnets(), cause);
+    }
+
+    private static void lose(HostRegister register, NodeName name, List<Prefix> subnets, Departure.Cause cause) {
+        register.lost(name, cause);
+        register.reserve(name, subnets);
         register.storeChanges();
     }
 }

@@ -17,7 +17,7 @@ import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.core.mesh.member.Exclusions;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.MemoryFiles;
@@ -100,8 +100,8 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                         new Capabilities(features, Attachment.NONE))
                 .identified(new Identity(keys.key(), 0, Ipv4.ANY));
         RotationIo link = link(boot);
-        Self self =
-                new Self(new Host(KnownNode.of(claim, 0), Host.State.ALIVE, boot), keys, acceptsKeys, mesh.authority);
+        Self self = new Self(
+                new HostEntry(KnownNode.of(claim, 0), HostEntry.State.ALIVE, boot), keys, acceptsKeys, mesh.authority);
         Exclusions exclusions = disk.exclusions();
         HostRegister register = new HostRegister(
                 disk.hosts(),

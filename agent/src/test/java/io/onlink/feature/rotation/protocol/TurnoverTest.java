@@ -8,7 +8,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.grant.Grants;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.Forgetting;
-import io.onlink.core.mesh.member.Host;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.Registers;
 import io.onlink.proto.v1.Order;
 import java.nio.charset.StandardCharsets;
@@ -268,8 +268,8 @@ class TurnoverTest {
         Hosts hosts = host('a').hosts();
         hosts.hear(Claims.of("refused 172.16.1.1 10.42.9.0/24"));
 
-        assertThat(hosts.all()).map(Host::name).hasToString("[b, c, d]");
-        assertThat(hosts.refused()).map(Host::name).hasToString("[refused]");
+        assertThat(hosts.all()).map(HostEntry::name).hasToString("[b, c, d]");
+        assertThat(hosts.refused()).map(HostEntry::name).hasToString("[refused]");
     }
 
     @Test

@@ -1,15 +1,12 @@
 package io.onlink.feature.grants.command.token;
 
-import io.onlink.base.config.Setting;
-import io.onlink.command.call.Command;
-import io.onlink.command.call.Option;
-import io.onlink.command.call.Options;
-import java.util.List;
-import static io.onlink.command.call.Options.ALL;
 import static io.onlink.command.call.Options.PAGE;
 import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
 import static io.onlink.command.call.Options.with;
+
+import io.onlink.command.call.Command;
+import io.onlink.command.call.Options;
+import java.util.List;
 
 /** These commands create, list and revoke join tokens. */
 public final class TokenCommands {
@@ -44,10 +41,10 @@ public final class TokenCommands {
                     $ onlink token revoke 3fa1c2d4
                     $ onlink token revoke 'web-*'"""));
 
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(new Command("token", Command.RARE, TOKENS, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS = List.of(new Command("token", Command.RARE, TOKENS, """
                         Let the hosts of an autoscaler join by themselves.
                         $ onlink token create 'web-*' > user-data.yaml"""));
 
-private TokenCommands() {}
+    private TokenCommands() {}
 }

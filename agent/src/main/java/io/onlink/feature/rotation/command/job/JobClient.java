@@ -4,12 +4,15 @@ import io.onlink.base.error.ExitException;
 import io.onlink.command.client.AgentClient;
 import java.util.UUID;
 
-
 /** This client starts the jobs of the agent, and reads their reports. It follows the rules of {@link AgentClient}. */
 public record JobClient(AgentClient agent) {
-/** Starts a job, and returns its identifier. */
- UUID start(KeyJob job) throws ExitException { return agent.job("POST", "/v1/keys/" + job.words(), (page, ended) -> UUID.fromString(page.strip())); }
+    /** Starts a job, and returns its identifier. */
+    UUID start(KeyJob job) throws ExitException {
+        return agent.job("POST", "/v1/keys/" + job.words(), (page, ended) -> UUID.fromString(page.strip()));
+    }
 
- /** Returns what a job has reported after its first {@code lines} lines. */
- KeyJob.News news(KeyJob job, UUID id, int lines) throws ExitException { return agent.job("GET", "/v1/job/" + id + "/" + lines, job::news); }
+    /** Returns what a job has reported after its first {@code lines} lines. */
+    KeyJob.News news(KeyJob job, UUID id, int lines) throws ExitException {
+        return agent.job("GET", "/v1/job/" + id + "/" + lines, job::news);
+    }
 }

@@ -90,7 +90,7 @@ public record KeyJob(String words, String statement) {
     /** Starts this job, and passes each line of its output on until the job ends. */
     public Result run(AgentClient agent, Consumer<String> output) throws ExitException {
         JobClient jobs = new JobClient(agent);
- UUID id = jobs.start(this);
+        UUID id = jobs.start(this);
         List<String> errors = new ArrayList<>();
         Optional<String> proposed = Optional.empty();
         for (int position = 0; ; LockSupport.parkNanos(POLL.toNanos())) {

@@ -6,31 +6,23 @@ import io.onlink.base.error.ExitException;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Option;
-import io.onlink.command.call.Options;
-import io.onlink.command.client.AgentLookup;
-import io.onlink.command.client.Printout;
 import io.onlink.feature.boot.EarlyWorkloads;
 import java.util.List;
 import java.util.Map;
-import static io.onlink.command.call.Options.ALL;
-import static io.onlink.command.call.Options.PAGE;
-import static io.onlink.command.call.Options.PLACE;
-import static io.onlink.command.call.Options.settings;
-import static io.onlink.command.call.Options.with;
 
 /** The command {@code onlink containers} follows the containers of Docker and Podman. */
 public final class ContainersCommand {
     private static final Option FOLLOW =
             Option.optional("--follow", "", "Keep running, and keep the names and services of the containers current.");
 
-/** The feature adds these commands. */
-public static final List<Command> COMMANDS = List.of(
-                new Command("containers", Command.FOR_UNITS, List.of(FOLLOW), ContainersCommand::containers, """
+    /** The feature adds these commands. */
+    public static final List<Command> COMMANDS =
+            List.of(new Command("containers", Command.FOR_UNITS, List.of(FOLLOW), ContainersCommand::containers, """
                         Follow the networks and containers of Docker and Podman. The service runs it.
                         Without --follow, it only lets new networks pass the filters while the agent is stopped.
                         $ onlink containers"""));
 
-private ContainersCommand() {}
+    private ContainersCommand() {}
 
     private static int containers(Invocation call) throws ConfigException, ExitException {
         new ConfigReader().location(call.settings(), call.flags(), Map.of()); // This call refuses all flags.
