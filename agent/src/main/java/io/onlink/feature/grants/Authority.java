@@ -26,10 +26,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies grants with the authority's public keys. There are several while a key is being replaced; each of them is
- * sufficient.
+ * Verifies grants with the authority's public keys. There are several keys while the authority's key is being replaced,
+ * and a signature by any of them is sufficient.
  *
- * <p>Caches results, because a signature takes long to verify. Any thread.
+ * <p>The results are cached, because a signature takes long to verify. Any thread may use this class.
  */
 public final class Authority implements ClaimPolicy.Approver {
     /** The largest number of keys in an authority file. */
@@ -40,7 +40,7 @@ public final class Authority implements ClaimPolicy.Approver {
 
     static final String LABEL = "PUBLIC KEY";
 
-    /** The number of cached results, larger than the number of members that a node accepts. */
+    /** The cache holds this many verdicts, which is more than the number of members that a node accepts. */
     private static final int CACHE_SIZE = 16_384;
 
     private final List<PublicKey> keys;
@@ -55,10 +55,10 @@ public final class Authority implements ClaimPolicy.Approver {
     private long verifications;
 
     /**
-     * The result of a verification.
+     * The result of verifying a grant's signature and parsing its content.
      *
-     * @param grant null if the token is invalid
-     * @param problem why it is invalid, for people; otherwise empty
+     * @param grant the parsed grant; null if it is invalid
+     * @param problem why the grant is invalid, as a message for people; empty if it is valid
      */
     public record Verdict(@Nullable Grant grant, String problem) {}
 
@@ -69,7 +69,7 @@ public final class Authority implements ClaimPolicy.Approver {
     /**
      * Parses an authority file: 1 to {@value #MAX_KEYS} public keys in PEM.
      *
-     * @throws IllegalArgumentException with a message that continues the file name
+     * @throws IllegalArgumentException if the text is invalid; the caller puts the file's name before the message
      */
     public static Authority parse(String pem) {
         List<byte[]> blocks = Pem.decode(LABEL, pem);
@@ -88,7 +88,7 @@ public final class Authority implements ClaimPolicy.Approver {
         return new Authority(keys);
     }
 
-    /** Verifies the token and parses its grant. */
+    /** Verifies the signature of a grant, and returns the parsed grant or the reason why it is invalid. */
     public synchronized Verdict verify(GrantToken token) {
         return verdicts.computeIfAbsent(token, this::check);
     }
@@ -144,7 +144,7 @@ public final class Authority implements ClaimPolicy.Approver {
         return grant != null && grant.nodeKey().isPresent();
     }
 
-    /** Whether {@code approval} is the result of {@link AuthorityKey#approve}. Accepts any text. Any thread. */
+    /** Verifies an {@link AuthorityKey#approve} signature. Malformed text gives false. Any thread may call this. */
     public boolean approves(String statement, String approval) {
         return approval.matches("[0-9a-f]{128}")
                 && keys.stream()
@@ -157,7 +157,7 @@ public final class Authority implements ClaimPolicy.Approver {
 
     private boolean isSigned(PublicKey key, byte[] purpose, byte[] body, byte[] signature) {
         verifications++;
-        // The key is the end of its SubjectPublicKeyInfo (RFC 8410 section 4).
+        // The raw Ed25519 key is the last part of its SubjectPublicKeyInfo (RFC 8410 section 4).
         byte[] info = key.getEncoded();
         return new NodeKey(Arrays.copyOfRange(info, info.length - NodeKey.BYTES, info.length))
                 .hasSigned(
@@ -168,12 +168,12 @@ public final class Authority implements ClaimPolicy.Approver {
                         signature);
     }
 
-    /** The number of signatures verified so far, for tests of the cache. */
+    /** Returns the number of signatures verified so far. Tests use it to check the cache. */
     long verifications() {
         return verifications;
     }
 
-    /** For each key, the first 8 hex digits of the SHA-256 of its SubjectPublicKeyInfo. */
+    /** Returns a fingerprint for each key: the first 8 hex digits of the SHA-256 of its SubjectPublicKeyInfo. */
     public List<String> fingerprints() {
         return keys.stream().map(key -> fingerprint(key.getEncoded())).toList();
     }

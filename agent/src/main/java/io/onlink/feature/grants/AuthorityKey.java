@@ -15,11 +15,11 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The private key of an authority, which signs grants, rotations and removals. Used by commands only, never by an agent. */
+/** The private key of an authority. Commands sign grants, rotations and removals with it; no agent uses it. */
 public final class AuthorityKey {
     static final String ALGORITHM = "Ed25519";
 
-    /** Signed together with each grant, so that the signature is not valid for other data. */
+    /** These bytes precede each grant when it is signed, so that the signature is not valid for other data. */
     static final byte[] PURPOSE = "onlink grant\n".getBytes(StandardCharsets.US_ASCII);
 
     static final byte[] APPROVAL = "onlink approval\n".getBytes(StandardCharsets.US_ASCII);
@@ -33,20 +33,19 @@ public final class AuthorityKey {
     }
 
     /**
-     * The two files of a new key.
+     * The contents of the two files of a new key pair.
      *
-     * @param privatePem PKCS #8 (RFC 5958) in PEM: secret
-     * @param publicPem SubjectPublicKeyInfo (RFC 8410) in PEM: for every agent
+     * @param privatePem the secret private key, as PKCS #8 (RFC 5958) in PEM
+     * @param publicPem the public key for every agent, as SubjectPublicKeyInfo (RFC 8410) in PEM
      */
     public record Files(String privatePem, String publicPem) {
-        /** Does not contain the private key. */
+        /** Returns a fixed text, so that the private key is never printed. */
         @Override
         public String toString() {
             return "authority key";
         }
     }
 
-    /** Generates a key. */
     public static Files generate() {
         try {
             KeyPair pair = KeyPairGenerator.getInstance(ALGORITHM).generateKeyPair();
@@ -61,7 +60,7 @@ public final class AuthorityKey {
     /**
      * Parses a private key file.
      *
-     * @throws IllegalArgumentException with a message that continues the file name
+     * @throws IllegalArgumentException if the text is invalid; the caller puts the file's name before the message
      */
     public static AuthorityKey parse(String pem) {
         List<byte[]> blocks = Pem.decode(LABEL, pem);
@@ -81,7 +80,7 @@ public final class AuthorityKey {
         return Family.IPV6.among(grant.subnets()).isEmpty() ? ipv4 : sign(GrantCodec.appendIpv6(ipv4.bytes(), grant));
     }
 
-    /** Signs the statement of a rotation or a removal. Returns 128 hexadecimal digits. */
+    /** Signs the text that describes a rotation or a removal. Returns the signature as 128 hexadecimal digits. */
     public String approve(String statement) {
         return HexFormat.of().formatHex(sign(APPROVAL, statement.getBytes(StandardCharsets.US_ASCII)));
     }
@@ -102,7 +101,7 @@ public final class AuthorityKey {
         }
     }
 
-    /** Does not contain the key. */
+    /** Returns a fixed text, so that the private key is never printed. */
     @Override
     public String toString() {
         return "authority key";

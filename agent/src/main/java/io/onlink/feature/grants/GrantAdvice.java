@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * This class writes the commands that give this host another grant. Each result says where to run its command, and
- * fits after a semicolon in a message.
+ * Words the advice that tells the user which command gives this host a new grant. Each text says on which host to run
+ * the command, and fits after a semicolon in a message.
  *
- * @param publicIp the address of a 1:1 NAT
+ * @param publicIp this host's public address, if it is behind a 1:1 NAT
  */
 public record GrantAdvice(Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp) {
-    /** Takes the public address from the settings, or else from the last run of the agent. */
+    /** Creates the advice with the public address from the settings, or else from the last run of the agent. */
     public static GrantAdvice of(Config config, Ipv4 nodeIp) {
         Optional<Ipv4> publicIp = config.publicIp();
         if (publicIp.isEmpty() && config.autoPublicIp()) {
@@ -28,7 +28,7 @@ public record GrantAdvice(Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp) {
         return new GrantAdvice(config, nodeIp, publicIp);
     }
 
-    /** Returns whether the authority's directory is beside the settings. The agent cannot look into the directory. */
+    /** Returns whether the authority's directory exists beside the settings file. The agent cannot look into it. */
     public static boolean hasAuthorityHere(Config config) {
         return Files.isDirectory(Path.of(config.text(Setting.CONFIG)).resolveSibling("authority"));
     }
@@ -61,14 +61,17 @@ public record GrantAdvice(Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp) {
                 : invite(" --renew", isAddressCertain());
     }
 
-    /** A host that reaches no member cannot know whether a translated address still leads to it. */
+    /**
+     * Returns whether the authority's host can surely reach this host at {@link #address}. A host that reaches no
+     * member cannot know whether an address that NAT translates still leads to it.
+     */
     private boolean isAddressCertain() {
         boolean privateSeeds = config.seeds().stream()
                 .allMatch(seed -> seed.address().filter(Ipv4::isPrivate).isPresent());
         return address().equals(nodeIp) && (!nodeIp.isPrivate() || privateSeeds);
     }
 
-    /** Returns the advice for a host whose settings have another name than its grant, which is for {@code old}. */
+    /** Returns the advice for a host whose grant has the name {@code old}, while its settings have another name. */
     public String renaming(String old) {
         String flag = " --rename " + old;
         return hasAuthorityHere(config)
@@ -80,7 +83,10 @@ public record GrantAdvice(Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp) {
         return invite(flags, true);
     }
 
-    /** The invitation has the mesh key, so this host fetches it unless the authority's host can reach this host. */
+    /**
+     * Returns the advice to pipe {@code onlink invite} into {@code onlink join}. An invitation contains the mesh key,
+     * so it is sent to this host's address only if that is {@code reachable}. Otherwise this host fetches it.
+     */
     private String invite(String flags, boolean reachable) {
         if (config.ephemeral() && config.nodeName().matches(".+[0-9a-f]{" + GrantReport.RANDOM_END + "}")) {
             return "replace this host, because a host of a group gets its grant only from a join token";

@@ -22,18 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The authority's public key and this node's grant.
+ * The contents of the files that the settings {@code authority} and {@code grant} name.
  *
- * @param authority verifies the grants of all nodes; empty if none is set
- * @param grant proves this node's claim to the others
+ * @param authority verifies the grants of all nodes; empty if the setting is not set
+ * @param grant this node's grant, which proves its claim to the peers
  */
 public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
     private static final Logger LOG = LoggerFactory.getLogger(GrantFiles.class);
 
     /**
-     * Reads both files.
+     * Reads the authority's public keys and this node's grant, and checks the grant against this node.
      *
-     * @throws ExitException if one cannot be read, or if the grant does not cover this node
+     * @throws ExitException if a file cannot be read, or if the grant does not cover this node
      */
     public static GrantFiles read(Config config, Ipv4 nodeIp, NodeKey key) throws ExitException {
         GrantFiles files = read(config, Optional.of(nodeIp));
@@ -44,7 +44,7 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
         return files;
     }
 
-    /** Fails unless the grant fits this node key, which is empty if the host has none. */
+    /** Fails if the grant does not fit this host's node key. {@code key} is empty if the host has no node key. */
     public void checkKey(Config config, Ipv4 nodeIp, Optional<NodeKey> key) throws ExitException {
         Grant granted = verified().orElse(null);
         if (granted == null) {
@@ -63,7 +63,7 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
         }
     }
 
-    /** Reads both files, and checks all but the node key. Ignores the node IP if there is none. */
+    /** Reads the authority file and the grant, and checks all but the node key. An empty node IP is not checked. */
     public static GrantFiles read(Config config, Optional<Ipv4> nodeIp) throws ExitException {
         Optional<Authority> authority = Optional.empty();
         if (config.authority().isPresent()) {
@@ -108,12 +108,12 @@ public record GrantFiles(Optional<Authority> authority, GrantToken grant) {
                 : "to rename this host, " + advice.renaming(granted.node());
     }
 
-    /** This node's grant; empty without an authority. */
+    /** Returns this node's verified grant, or nothing if no authority is set. */
     public Optional<Grant> verified() {
         return authority.map(signer -> signer.verify(grant).grant());
     }
 
-    /** A user who can replace the authority's public key could accept any claim. */
+    /** Fails if other users can write the authority file. They could make this host accept any claim. */
     private static void refuseWritable(Path file) throws ExitException {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);

@@ -24,9 +24,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Says where grants do not do what the user expects: this host's grant lacks something, or a member's grant allows too much. */
+/** Adds notes on grants to the status: this host's grant lacks a prefix, or a member's grant allows too much. */
 public final class GrantReport implements Subsystem {
-    /** The number of random characters that replace the * in the name of a group. */
+    /** A host of a group such as {@code web-*} gets this many random characters in place of the *. */
     public static final int RANDOM_END = 8;
 
     private final Config config;
@@ -83,14 +83,14 @@ public final class GrantReport implements Subsystem {
         }
     }
 
-    /** Returns a note if the agent trusts a key that the file lacks, because it reads that file only at its start. */
+    /** Returns a note if the agent still trusts a key that was deleted from the authority file after its start. */
     private static Optional<Problem> deletedKeys(Authority trusted, Path file) {
         List<String> deleted = new ArrayList<>(trusted.fingerprints());
         try {
             deleted.removeAll(
                     Authority.parse(InputText.read(file, Authority.MAX_FILE)).fingerprints());
         } catch (IOException | IllegalArgumentException unreadable) {
-            // A restart would fail now. 'onlink doctor' names the error.
+            // The file is unusable, so a restart would fail and is not advised. 'onlink doctor' names the error.
             return Optional.empty();
         }
         if (deleted.isEmpty()) {
@@ -102,7 +102,7 @@ public final class GrantReport implements Subsystem {
                 .advise("run 'onlink doctor' to check this host's own grant, and then restart the agent"));
     }
 
-    /** The members that could claim another host's subnet, or whose grant any host could use. */
+    /** Returns the members whose grant covers another host's subnet, or is usable by any host (has no node key). */
     static List<NodeName> tooWide(Authority authority, List<Advertisement> members) {
         NavigableMap<Ip, Advertisement> owners = new TreeMap<>();
         members.forEach(member -> member.subnets().forEach(subnet -> owners.put(subnet.base(), member)));
@@ -119,7 +119,7 @@ public final class GrantReport implements Subsystem {
         return List.copyOf(wide);
     }
 
-    /** Short-lived hosts of a group share their pool on purpose. Their names differ only in the random end. */
+    /** Returns whether both are the same host, or short-lived hosts of one group, which share a pool on purpose. */
     private static boolean mayShare(Advertisement one, Advertisement other) {
         return one.name().equals(other.name())
                 || (one.isEphemeral() && other.isEphemeral() && group(one).equals(group(other)));

@@ -19,7 +19,7 @@ final class Pem {
                 + Base64.getMimeEncoder(LINE_LENGTH, end).encodeToString(der) + "\n-----END " + label + "-----\n";
     }
 
-    /** The contents of all blocks with the label. Text between blocks is ignored. */
+    /** Returns the decoded bytes of each PEM block that has this label. Text between blocks is ignored. */
     static List<byte[]> decode(String label, String text) {
         Pattern block = Pattern.compile("-----BEGIN " + label + "-----([A-Za-z0-9+/=\\s]*)-----END " + label + "-----");
         List<byte[]> found = new ArrayList<>();

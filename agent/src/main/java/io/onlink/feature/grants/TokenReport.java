@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * This class reports the join tokens that this host accepts. The agent cannot read root's {@code authorized_keys}, so
- * root's commands keep a summary in the state file {@code tokens}.
+ * Reports the join tokens that this host accepts. The agent cannot read root's {@code authorized_keys}, so root's
+ * commands keep a summary in the state file {@code tokens}.
  */
 public record TokenReport(Path stateDir, InstantSource clock) implements Subsystem {
-    /** Reads the state file with the summaries. */
+    /** Returns the state file {@code tokens}, which has a summary of each join token of this host. */
     public static ListFile<TokenSummary> file(Path stateDir) {
         return ListFile.tokens(StateDirectory.of(stateDir), TokenSummary::parse);
     }
@@ -30,7 +30,7 @@ public record TokenReport(Path stateDir, InstantSource clock) implements Subsyst
         }
     }
 
-    /** Returns the settings of a report, with the entry {@link Report#TOKENS} if this host has unexpired tokens. */
+    /** Returns a copy of a report's settings that lists the unexpired tokens, if any, as {@link Report#TOKENS}. */
     public Map<String, String> addTo(Map<String, String> settings) {
         String tokens = file(stateDir).last().stream()
                 .filter(token -> !token.hasExpired(clock.instant()))

@@ -10,10 +10,10 @@ import java.time.ZoneId;
 import java.util.Optional;
 
 /**
- * This record has what the agent may know of a join token. It contains no key.
+ * The facts about a join token that the agent may know. They include no key.
  *
- * @param id eight hexadecimal digits
- * @param group such as {@code web-*}, or {@value #NO_GROUP}
+ * @param id eight hexadecimal digits that identify the token's SSH key
+ * @param group the group into which the token invites, such as {@code web-*}, or {@value #NO_GROUP}
  * @param expiry empty if the token never expires
  */
 public record TokenSummary(String id, String group, Optional<Instant> expiry) {
@@ -22,7 +22,7 @@ public record TokenSummary(String id, String group, Optional<Instant> expiry) {
 
     private static final Duration WARNING = Duration.ofDays(7);
 
-    /** Reads {@link #toString}, and throws {@link IllegalArgumentException} for any other text. */
+    /** Parses the output of {@link #toString}. Throws {@link IllegalArgumentException} for any other text. */
     public static TokenSummary parse(String text) {
         if (!text.matches("[0-9a-f]{8} (-|[\\w.-]+\\*) \\S+")) {
             throw new IllegalArgumentException("a token does not have the form ID GROUP EXPIRY");
@@ -49,7 +49,7 @@ public record TokenSummary(String id, String group, Optional<Instant> expiry) {
                 .orElse("never");
     }
 
-    /** Returns the words by which a message names this token. */
+    /** Returns this token's name for messages, such as "the join token 3fa1c2d4 for web-*". */
     public String title() {
         return "the join token " + id + (group.equals(NO_GROUP) ? "" : " for " + group);
     }
@@ -62,7 +62,7 @@ public record TokenSummary(String id, String group, Optional<Instant> expiry) {
         return Optional.of(needsSuccessor((hasExpired(now) ? "expired on " : "expires on ") + expiryDay()));
     }
 
-    /** Returns a note that advises to replace the token. {@code predicate} continues the {@link #title}. */
+    /** Returns a note that advises to replace this token. Its text is the {@link #title} and {@code predicate}. */
     public Problem needsSuccessor(String predicate) {
         return Code.TOKEN
                 .note(title() + " " + predicate)

@@ -1,4 +1,4 @@
-/** An authority signs what each host may claim. This package verifies that, and reports on grants and tokens. */
+/** Verifies grants, in which an authority signs what each host may claim, and reports on grants and join tokens. */
 @NullMarked
 package io.onlink.feature.grants;
 

@@ -63,7 +63,7 @@ public final class AuthorityCommand {
         throw ExitException.config(problem);
     }
 
-    /** An unknown option is reported first: a misspelt one is also missing. */
+    /** Fails on an unknown or missing option. Unknown options come first, as a misspelt option is also missing. */
     private static void checkUsage(Invocation call) throws ExitException {
         List<Option> options = call.command().options();
         if (!call.flags().isEmpty()) {
@@ -105,7 +105,10 @@ public final class AuthorityCommand {
         call.out().println(token.base64());
     }
 
-    /** Signing by hand refuses nothing, so that it works on a read-only medium, and for ranges that hosts share. */
+    /**
+     * Adds a grant that was signed by hand to the authority's list. An overlap or a failed write only causes a warning,
+     * so that signing works on a read-only medium, and for ranges that hosts share.
+     */
     private static void list(AuthorityDirectory directory, Grant grant, PrintStream err) {
         try {
             SettingsLock lock = directory.lock(err);
@@ -146,7 +149,7 @@ public final class AuthorityCommand {
         T read() throws IOException;
     }
 
-    /** Puts the name of the file before the message of an error. */
+    /** Runs the reader. If the content is invalid, the error's message gets the file's name as a prefix. */
     private static <T> T parse(Path file, Reader<T> reader) throws IOException {
         try {
             return reader.read();

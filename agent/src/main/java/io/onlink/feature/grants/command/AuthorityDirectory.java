@@ -42,19 +42,22 @@ public record AuthorityDirectory(Path path) {
     private static final String LIST = "grants";
     private static final String FORMAT = "# onlink grants 1";
 
-    /** Revoked and outdated grants have a file of their own, so that 0.6.0 can still use the directory. */
+    /** The file of the revoked and outdated grants. It is separate so that 0.6.0 can still use the directory. */
     private static final String ENDED = "ended";
 
     private static final String ENDED_FORMAT = "# onlink ended 1";
     private static final int MAX_KEY_BYTES = 8192;
     private static final int MAX_LIST_BYTES = 16 << 20;
 
-    /** The directory beside the settings file. */
+    /** Returns the default directory, which is {@code authority} beside the settings file. */
     public static AuthorityDirectory usual(Invocation call) throws ExitException {
         return new AuthorityDirectory(new HostSettings(call).file().resolveSibling("authority"));
     }
 
-    /** The directory that the option names, or else the usual one if this host trusts its key. A directory of an earlier mesh does not count. */
+    /**
+     * Returns the directory that the option names, or else the {@link #usual} directory if this host trusts its key. So
+     * a directory that is left from an earlier mesh is not found.
+     */
     public static Optional<AuthorityDirectory> find(Invocation call, Option option) throws ExitException {
         String given = call.value(option, "");
         if (!given.isEmpty()) {
@@ -69,7 +72,7 @@ public record AuthorityDirectory(Path path) {
                 : Optional.empty();
     }
 
-    /** The refusal to use this directory for another mesh, where all its grants would be valid again. */
+    /** Returns the error for a directory of an earlier mesh. Reusing it would make its old grants valid again. */
     public ExitException leftOver() {
         return ExitException.config(
                 path + " belongs to an earlier mesh; move it away, or delete it if that mesh is gone");
@@ -83,7 +86,7 @@ public record AuthorityDirectory(Path path) {
     public Authority create() throws IOException {
         Files.createDirectories(path, mode("rwx------"));
         for (String file : List.of(PRIVATE_KEY, PUBLIC_KEY)) {
-            // A new file next to an old one would not match it.
+            // Both files must be new, or the private and the public key would not match.
             if (Files.exists(path.resolve(file), LinkOption.NOFOLLOW_LINKS)) {
                 throw new FileAlreadyExistsException(path.resolve(file).toString());
             }
@@ -107,7 +110,7 @@ public record AuthorityDirectory(Path path) {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
-    /** Throws {@link IllegalArgumentException} with a message for people if the key cannot be used. */
+    /** Reads the private key. Throws {@link IllegalArgumentException} if it is invalid or open to other users. */
     public AuthorityKey key() throws IOException {
         Path file = path.resolve(PRIVATE_KEY);
         if (!PosixFilePermissions.fromString("rwx------")
@@ -122,7 +125,7 @@ public record AuthorityDirectory(Path path) {
         }
     }
 
-    /** Returns the key for a command that signs an order. */
+    /** Reads the private key like {@link #key}, but turns each failure into the error that ends a command. */
     public AuthorityKey usableKey() throws ExitException {
         try {
             return key();
@@ -133,12 +136,12 @@ public record AuthorityDirectory(Path path) {
         }
     }
 
-    /** Returns whether the directory has a list, or can get one. A key on a read-only medium may have none. */
+    /** Returns whether the list of grants exists here or can be created. A read-only medium may have only keys. */
     public boolean keepsList() {
         return Files.exists(path.resolve(LIST)) || Files.isWritable(path);
     }
 
-    /** Returns the public key, or nothing if the directory has only the private key. */
+    /** Returns a verifier with the directory's public key, or nothing if that file is missing or invalid. */
     Optional<Authority> verifier() {
         try {
             return Optional.of(Authority.parse(publicKey()));
@@ -151,7 +154,10 @@ public record AuthorityDirectory(Path path) {
         return HostFiles.read(path.resolve(PUBLIC_KEY));
     }
 
-    /** The content of a grant file. It fails unless {@code signers}, the public keys that the mesh trusts, accept the grant. */
+    /**
+     * Signs the grant, and returns the content of a grant file. {@code signers} has the public keys that the mesh
+     * trusts, in PEM. If it is present, the method fails unless those keys accept the grant.
+     */
     public String sign(Grant grant, Optional<String> signers) throws ExitException {
         try {
             GrantToken token = key().sign(grant);
@@ -167,12 +173,12 @@ public record AuthorityDirectory(Path path) {
         }
     }
 
-    /** Hold it from {@link #read} to {@link #write}, so that two commands do not give out one subnet. */
+    /** Locks the list. Hold the lock from {@link #read} to {@link #write}, or two commands may grant one subnet. */
     public SettingsLock lock(PrintStream err) throws ExitException {
         return SettingsLock.take(path.resolve(LIST), SettingsLock.PATIENCE, err);
     }
 
-    /** Reads the list. A grant that is in both files counts as valid, as after a restore or an interrupted write. */
+    /** Reads the list. A restore or an interrupted write can leave a grant both valid and ended; it stays valid. */
     public GrantList read() throws ExitException {
         GrantList list = GrantList.empty();
         readLines(LIST, FORMAT, line -> list.valid.add(Holder.parse(line)));
@@ -210,7 +216,7 @@ public record AuthorityDirectory(Path path) {
         return Files.exists(file) ? InputText.read(file, MAX_LIST_BYTES) : format + "\n";
     }
 
-    /** Writes the files whose content has changed. */
+    /** Stores the list in the files {@code ended} and {@code grants}. An unchanged file is not written. */
     public void write(GrantList list) throws ExitException {
         List<String> ended = new ArrayList<>();
         list.revoked.forEach(one -> ended.add("revoked " + String.join(",", one.meshKeys()) + " " + one.grant()));

@@ -19,19 +19,19 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * This class says which addresses and subnets one host or group may get, and chooses free subnets for it. Only members
- * hold addresses. Subnets are held by members and by valid grants. A refusal is an {@link IllegalArgumentException}
- * with a message for people.
+ * Decides which addresses and subnets one host or group may get, and chooses free subnets for it. Only members hold
+ * addresses. Subnets are held by members and by valid grants. A refusal is an {@link IllegalArgumentException} with a
+ * message for people.
  */
 final class FreeSpace {
     private final MeshFacts mesh;
     private final Config config;
     private final Predicate<Holder> own;
 
-    /** These are the members and the valid grants, without those of the host or group that asks. */
+    /** All members and valid grants, except those of the host or group that is to get the grant. */
     private final List<Holder> others;
 
-    /** {@code own} tests whether a member or a grant belongs to the host or group that asks. */
+    /** Creates the checks for one host or group. {@code own} tests whether a member or a grant belongs to it. */
     FreeSpace(MeshFacts mesh, GrantList list, Predicate<Holder> own) {
         this.mesh = mesh;
         this.config = mesh.config();
@@ -87,7 +87,7 @@ final class FreeSpace {
     /**
      * Works like {@link #checkSubnet}, but several hosts may share a range that has room for more than one subnet.
      *
-     * @return a warning if the range is shared
+     * @return a warning if the range overlaps that of another holder
      */
     Optional<String> checkRange(Prefix range) {
         try {
@@ -120,8 +120,8 @@ final class FreeSpace {
     }
 
     /**
-     * Adds a free prefix for each family of the overlay that {@code prefixes} lacks. The first such prefix has room for
-     * up to 2^bits subnets.
+     * Adds a free prefix to {@code prefixes} for each address family of the overlay that the list lacks. The first
+     * added prefix has room for up to 2^bits subnets.
      */
     void addMissingFamilies(List<Prefix> prefixes, int bits) {
         if (!config.isSet(Setting.OVERLAY_CIDR)) {
@@ -139,7 +139,7 @@ final class FreeSpace {
         }
     }
 
-    /** Chooses a prefix in {@code ranges}. {@code ipv4} has the IPv4 subnets that the same holder has already. */
+    /** Returns a free prefix within {@code ranges}. {@code ipv4} has the holder's IPv4 subnets, if it has any. */
     private Prefix choose(List<Prefix> ranges, List<Prefix> ipv4, int bits) {
         List<Prefix> used = new ArrayList<>();
         for (Holder other : others) {
@@ -148,7 +148,7 @@ final class FreeSpace {
         }
         Prefix range = ranges.get(0);
         int longest = subnetLength(range.family());
-        // An agent fills its IPv6 range with the last bits of its IPv4 subnet; see SubnetPool.
+        // An agent derives its IPv6 subnet from the last bits of its IPv4 subnet; see SubnetPool.
         int room = bits > 0 && !ipv4.isEmpty() ? 32 - ipv4.get(0).length() : bits;
         int shortest = Math.max(Math.min(longest, range.length() + 2), longest - room);
         if (!ipv4.isEmpty() && range.length() <= longest) {

@@ -9,7 +9,7 @@ import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
 import java.util.List;
 
-/** These commands work with the authority and its grants. */
+/** Declares {@code onlink authority} and {@code onlink address}, with their options and help texts. */
 public final class GrantCommands {
 
     private static final List<Command> AUTHORITY = List.of(
@@ -28,7 +28,7 @@ public final class GrantCommands {
                     Verify a grant and print its contents.
                     $ onlink authority show b.grant --authority /srv/mesh/authority.pub"""));
 
-    /** The feature adds these commands. */
+    /** The top-level commands for grants. */
     public static final List<Command> COMMANDS = List.of(
             new Command("authority", Command.RARE, AUTHORITY, """
                         Create and check grants, which say what a node may claim.

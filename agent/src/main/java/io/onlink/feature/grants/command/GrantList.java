@@ -7,25 +7,25 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * This class has what an authority remembers of the grants that it has signed. It only stores the entries; {@link
- * Granting} decides about them. A command reads the list, changes it in memory, and writes it back under a lock.
+ * An authority's list of the grants that it has signed. The list only stores the entries; {@link Granting} decides
+ * about them. A command reads the list, changes it in memory, and writes it back under a lock.
  */
 public final class GrantList {
     /**
-     * The members refuse this grant, but its holder may still have a current mesh key. The entry of a group says that
-     * the group was removed, and that its pool becomes free with the next mesh key.
+     * A grant that the members refuse, although its holder may still have a current mesh key. For a group, the entry
+     * means that the group was removed, and that its pool becomes free with the next mesh key.
      *
      * @param meshKeys the fingerprints of the mesh keys that were current when the grant was revoked
      */
     public record Revoked(Holder grant, List<String> meshKeys) {}
 
-    /** These grants hold their names and subnets. The oldest comes first, and one name can have several. */
+    /** The grants that reserve their names and subnets, oldest first. One name can have several grants. */
     final List<Holder> valid;
 
-    /** The holders of these grants have missed a change of the mesh key. The entries hold nothing. */
+    /** The grants whose holders have missed a change of the mesh key. They reserve no name and no subnet. */
     final List<Holder> outdated;
 
-    /** These revocations still matter, because a mesh key of their holders is not retired. The oldest comes first. */
+    /** The revoked grants whose holders may still have a current mesh key, oldest first. */
     final List<Revoked> revoked;
 
     GrantList(List<Holder> valid, List<Holder> outdated, List<Revoked> revoked) {
@@ -39,14 +39,15 @@ public final class GrantList {
         return new GrantList(List.of(), List.of(), List.of());
     }
 
-    /** Returns the grants that hold their names and subnets, beginning with the oldest. */
+    /** Returns the valid grants, which reserve their names and subnets. The oldest comes first. */
     public List<Holder> valid() {
         return List.copyOf(valid);
     }
 
     /**
-     * Makes this grant the latest valid one. If it takes the name or a prefix of an outdated entry, all entries of that
-     * node key lose their prefixes. They stay under the other names, so that {@code onlink remove} can revoke them.
+     * Lists the grant as the latest valid grant. If it takes the name or a prefix of an outdated entry, all outdated
+     * entries of that entry's node key lose their prefixes. Those with other names stay listed, so that {@code onlink
+     * remove} can revoke them.
      */
     public void add(Holder grant) {
         if (!latest(valid, grant::isSameHolder).equals(Optional.of(grant))) {
@@ -69,7 +70,7 @@ public final class GrantList {
                         one.key().equals(Optional.of(key)) && one.prefixes().isEmpty());
     }
 
-    /** Makes the chosen outdated grants valid again, because their holder has the mesh key or is about to get it. */
+    /** Makes the matching outdated grants valid again, because their holder has the mesh key or will get it. */
     void revive(Predicate<Holder> which) {
         valid.addAll(0, outdated.stream().filter(which).toList());
         outdated.removeIf(which);

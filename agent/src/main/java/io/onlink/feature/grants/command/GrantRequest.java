@@ -20,21 +20,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * This class turns the arguments of {@code onlink invite} into a signed and listed grant. If a rule of {@link Granting}
- * refuses the grant, a method throws {@link IllegalArgumentException} and changes nothing.
+ * Turns the arguments of {@code onlink invite} into a signed and listed grant. If a rule of {@link Granting} refuses
+ * the grant, a method throws {@link IllegalArgumentException} and changes nothing.
  *
- * @param signers the public keys that the mesh trusts; empty if it does not check grants yet
+ * @param signers the public keys that the mesh trusts; empty if the mesh does not check grants yet
  */
 public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirectory authority, Optional<String> signers) {
-    /** How long a dead host may keep its routes while a new machine answers at its address. */
+    /** How long a token's invitation waits for a silent peer at the new host's address to lose its routes. */
     private static final Duration LINGERING = Duration.ofSeconds(90);
 
     /**
-     * The authority has signed this grant.
+     * A signed grant, with the other values that the invitation passes to its host.
      *
      * @param grant the content of the grant file
      * @param key the new node key; empty if the host keeps its key
-     * @param subnets those that the new host must have in its settings; none if it chooses the granted ones itself
+     * @param subnets the subnets that the new host needs as a setting; empty if it will choose the granted ones itself
      */
     public record Issued(Holder holder, String grant, Optional<NodeKeyPair> key, List<Prefix> subnets) {}
 
@@ -49,7 +49,7 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
         return given == 1;
     }
 
-    /** Handles {@code onlink invite NAME ADDRESS}, and the forced command of a join token. */
+    /** Issues the grant for {@code onlink invite NAME ADDRESS}, or for the forced command of a join token. */
     public Issued issue(Granting.Wish wish) throws ConfigException, ExitException {
         Optional<Ipv4> client = wish.name().endsWith("*") ? Optional.of(clientOfToken(wish)) : Optional.empty();
         if (client.isEmpty() && wish.addresses().isEmpty()) {
@@ -97,7 +97,7 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
         return host;
     }
 
-    /** Handles {@code onlink invite --authority DIR --node-name NAME}. {@code key} is the host's new node key. */
+    /** Issues the grant for {@code onlink invite --authority DIR --node-name NAME}, for this new node key. */
     public Issued issueAnywhere(Granting.Wish wish, NodeKeyPair key) throws ConfigException, ExitException {
         try (GrantSession session = GrantSession.open(authority, agent, err())) {
             NameCheck.check(wish.name(), session.granting().names(), session.config(), agent);
@@ -118,7 +118,7 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
         }
     }
 
-    /** Nothing is revoked or listed unless the authority can sign the grant. */
+    /** Signs the grant, and only then commits the session. So a failure to sign revokes and lists nothing. */
     private Issued sign(GrantSession session, Holder host, NodeKeyPair newKey) throws ExitException {
         String grant = authority.sign(host.grant(), signers);
         session.granting().requireRoomForRemovals(0);
@@ -133,7 +133,10 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
         return new Issued(host, grant, Optional.of(newKey), session.granting().subnetsToSet(host));
     }
 
-    /** The address from which the holder of a token has connected. Nothing else that the holder sends is read. */
+    /**
+     * Returns the source address of a join token's SSH connection, which is the only input that the client supplies.
+     * First waits up to {@link #LINGERING} for a silent peer at that address to lose its routes.
+     */
     private Ipv4 clientOfToken(Granting.Wish wish) throws ExitException {
         String connection = call.environment().getOrDefault("SSH_CONNECTION", "");
         if (!Holder.isGroup(wish.name())

@@ -27,7 +27,7 @@ public final class GrantSession implements AutoCloseable {
     private final AgentClient agent;
     private final PrintStream err;
 
-    /** A directory on a read-only medium has no lock, and its list stays as it is. */
+    /** The lock of the list of grants. It is null if the directory is read-only; the list is then not written. */
     private final @Nullable SettingsLock lock;
 
     private final GrantList list;
@@ -52,7 +52,7 @@ public final class GrantSession implements AutoCloseable {
         authority.verifier().ifPresent(granting::adoptGrantsInUse);
     }
 
-    /** Opens a session with the settings of the running agent. {@code err} gets a line if another command runs. */
+    /** Opens a session with the running agent's settings. A wait for the lock is reported on {@code err}. */
     public static GrantSession open(AuthorityDirectory authority, AgentClient agent, PrintStream err)
             throws ConfigException, ExitException {
         Answers.Settings settings = agent.settings().orElseThrow(GrantSession::notReady);
@@ -99,7 +99,7 @@ public final class GrantSession implements AutoCloseable {
         }
     }
 
-    /** Fails if the list cannot be stored. A command that chooses subnets would otherwise choose them twice. */
+    /** Fails if the list of grants cannot be stored. Otherwise a later command would grant the same subnets. */
     public void requireWritable() throws ExitException {
         if (lock == null) {
             throw new ExitException(
@@ -117,8 +117,9 @@ public final class GrantSession implements AutoCloseable {
     }
 
     /**
-     * Makes the members refuse the revoked grants, and then stores the list. If the command ends in between, the list
-     * still holds their names and subnets, and the command can be repeated. Call this method at most once.
+     * Makes the members refuse the revoked grants, and then stores the list. If the command ends between these steps,
+     * the list still reserves the names and subnets of those grants, and the command can be repeated. Call this method
+     * at most once.
      *
      * @return the revoked grants
      */
@@ -137,7 +138,7 @@ public final class GrantSession implements AutoCloseable {
         return granting.revocations();
     }
 
-    /** Makes the members refuse a host, whether or not they know it. */
+    /** Sends a signed removal through the agent, so that the members refuse the host even if they never knew it. */
     public void revoke(KnownNode node) throws ExitException {
         Removal removal = new Removal(node, authority.usableKey().approve(Removal.statement(node)));
         var unused = KeyJob.revoke(removal).run(agent, line -> {}).orThrow();

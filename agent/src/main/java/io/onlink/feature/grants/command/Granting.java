@@ -49,12 +49,12 @@ import java.util.stream.Stream;
  * for people. {@link GrantSession} carries out the {@link #revocations}, and then stores the list.
  */
 public final class Granting {
-    /** A pool has 32 subnets, if a quarter of the overlay has room for them. */
+    /** A group's pool has 2 to this power subnets (32), if they fit into a quarter of the overlay's range. */
     private static final int POOL_BITS = 5;
 
     /**
-     * Agents keep only the last {@link Exclusions#MAX_REMOVALS} removals. At most this many may happen under one mesh
-     * key, so that there is still room for the removal of stolen hosts.
+     * The authority allows this many removals under one mesh key. Agents keep only the last {@link
+     * Exclusions#MAX_REMOVALS} removals, and the difference leaves room for the removal of stolen hosts.
      */
     private static final int MAX_PLANNED_REMOVALS = 200;
 
@@ -64,9 +64,9 @@ public final class Granting {
     private final List<String> warnings = new ArrayList<>();
 
     /**
-     * The user has asked for a grant with these values.
+     * The values that the user requests for a grant.
      *
-     * @param subnets none if the authority is to choose
+     * @param subnets empty if the authority is to choose the subnets
      */
     public record Wish(String name, List<Ipv4> addresses, List<Prefix> subnets, List<Prefix> lans) {}
 
@@ -87,13 +87,13 @@ public final class Granting {
     }
 
     /**
-     * Lists the grants that members use and that this authority has signed, if the list lacks them, as after a restore
-     * from an old backup. Such an entry has only the subnets that its member uses, and the LANs.
+     * Adds to the list the grants that members use and that this authority has signed. The list can lack them after a
+     * restore from an old backup. An added entry has only the subnets that its member uses, and the granted LANs.
      */
     void adoptGrantsInUse(Authority signer) {
         Set<List<?>> listed = new HashSet<>();
         list.valid.forEach(one -> listed.add(List.of(one.name(), one.key())));
-        // The entry of a group stands for all its hosts, also for a host that claims to be a lasting one.
+        // A group's entry covers all its hosts, so none gets its own entry, even if it claims to be a lasting host.
         list.valid.stream()
                 .filter(Holder::isGroup)
                 .flatMap(group -> hostsOf(group.name()).stream())
@@ -124,7 +124,7 @@ public final class Granting {
         return List.copyOf(revocations);
     }
 
-    /** Returns what the user should know about the decisions so far. */
+    /** Returns the warnings for the user that the decisions of this object have produced so far. */
     List<String> warnings() {
         return List.copyOf(warnings);
     }
@@ -168,8 +168,8 @@ public final class Granting {
     }
 
     /**
-     * Grants a name to a host with a new node key. A known name passes only at its known address, as after a failed
-     * join or a reinstallation. Its earlier grants then stay valid, so that a host that is merely off can return.
+     * Returns and lists a grant for a host with a new node key. A known name is accepted only at its known address, as
+     * after a failed join or a reinstallation. Its earlier grants stay valid, so that a host that is off can return.
      */
     Holder invite(Wish wish, NodeKey key) {
         if (mesh.isLive(wish.name)) {
@@ -212,7 +212,7 @@ public final class Granting {
         List<Prefix> kept = prefixesOf(old, named(old));
         List<Prefix> used = mesh.member(old).map(Holder::prefixes).orElse(List.of());
         if (!used.isEmpty()) {
-            // The old grant may cover a range that other hosts share.
+            // Keep only the subnets in use, because the old grant may cover a range that other hosts share.
             kept.removeIf(this::isInOverlay);
             kept.addAll(used);
         }
@@ -263,16 +263,17 @@ public final class Granting {
             throw new IllegalArgumentException("the name " + wish.name + " is taken by a host that is not running; if"
                     + " that host is gone for good, run 'onlink remove " + wish.name + " --keep-key' first");
         }
-        // Behind shared NAT, the old name would keep its routes for as long as the same key answers.
+        // Replace the member if this key was removed under the new name, or if the member is behind shared NAT. There,
+        // the old name would keep its routes for as long as the same key answers.
         if (member.hasPlaceholder() || mesh.removalOf(wish.name, Optional.of(key)) >= 0) {
             return takeOver(old, wish, newKey);
         }
-        // Otherwise an unused invitation would give the subnets to the old name too.
+        // Revoke the old name's grants for other keys, or an unused invitation could still claim the subnets.
         revoke(named(old).and(ofOtherKey));
         return grantAgain(old, wish, key);
     }
 
-    /** Returns the node key of a host that has been a member. It must be listed, or come from the user. */
+    /** Returns the node key of a present or former member. The key must be listed, or {@code given} by the user. */
     private NodeKey keyOf(String name, Optional<NodeKey> given) {
         Optional<NodeKey> inUse = mesh.member(name).flatMap(Holder::key);
         List<NodeKey> listed = Stream.concat(list.outdated.stream(), list.valid.stream())
@@ -293,7 +294,10 @@ public final class Granting {
         return inUse.orElse(listed.get(listed.size() - 1));
     }
 
-    /** A running host also keeps its present addresses, so that it can install the grant before it moves. */
+    /**
+     * Returns and lists a further grant for the node key of the host {@code old}. A running host also keeps its present
+     * addresses, so that it can install the grant before it moves.
+     */
     private Holder grantAgain(String old, Wish wish, NodeKey key) {
         Predicate<Holder> ofKey = one -> one.key().equals(Optional.of(key));
         Set<Ipv4> addresses = new LinkedHashSet<>(wish.addresses);
@@ -306,7 +310,7 @@ public final class Granting {
         List<Ipv4> wanted = addresses.size() <= Grant.MAX_NODE_IPS_WITH_KEY ? List.copyOf(addresses) : wish.addresses;
         List<Prefix> kept = prefixesOf(old, ofKey);
         if (kept.isEmpty()) {
-            // The authority's host has a new node key and no subnet after a restore.
+            // After a restore, the authority's host has a new node key and no subnet, so look up its name instead.
             kept = prefixesOf(old, named(old));
         }
         List<Holder> returning = list.outdated.stream().filter(ofKey).toList();
@@ -315,19 +319,19 @@ public final class Granting {
                 key,
                 kept,
                 named(old).or(ofKey));
-        // The invitation has the mesh key, with which the host's earlier grants work again.
+        // The invitation contains the mesh key, so the host's outdated grants become valid again.
         list.valid.addAll(
                 0, returning.stream().filter(one -> !list.valid.contains(one)).toList());
         list.outdated.removeIf(ofKey);
         return grant;
     }
 
-    /** Returns the prefixes of the latest chosen grant. If that grant has no subnet, the member's subnets are added. */
+    /** Returns the prefixes of the latest matching grant. If it has no subnet, adds those of the named member. */
     private List<Prefix> prefixesOf(String name, Predicate<Holder> which) {
         List<Holder> grants = Stream.concat(list.outdated.stream(), list.valid.stream())
                 .filter(which)
                 .toList();
-        // A grant without a listed key was signed by hand, and may cover a range that several hosts share.
+        // Skip the grants without a listed key. They were signed by hand, and may cover a range that hosts share.
         Optional<Holder> latest = GrantList.latest(grants, one -> one.key().isPresent());
         List<Prefix> prefixes = new ArrayList<>();
         latest.ifPresent(grant -> prefixes.addAll(grant.narrow(mesh.config()).prefixes()));
@@ -337,7 +341,7 @@ public final class Granting {
         return prefixes;
     }
 
-    /** Checks, completes and lists a grant. {@code own} tests whether a member or a grant is of the same holder. */
+    /** Checks a wish, adds missing subnets, and lists the grant. {@code own} matches the host's own entries. */
     private Holder grant(Wish wish, NodeKey key, List<Prefix> kept, Predicate<Holder> own) {
         FreeSpace space = new FreeSpace(mesh, list, own);
         List<Prefix> prefixes = prefixes(wish, kept, own);
@@ -354,7 +358,8 @@ public final class Granting {
         if (wish.subnets.isEmpty()) {
             space.addMissingFamilies(prefixes, 0);
         }
-        // A list of 0.6.0 or from a backup can have one subnet under two names. A member must still be able to renew.
+        // Skip the check for a subnet that a member was granted before. A list of 0.6.0 or from a backup can have one
+        // subnet under two names, and the member must still be able to renew.
         boolean isMember = mesh.members().stream().anyMatch(own);
         Set<Prefix> granted = Stream.concat(list.valid.stream(), revocations.stream())
                 .filter(own)
@@ -374,7 +379,10 @@ public final class Granting {
         return prefixes;
     }
 
-    /** A host with a private address may be behind shared NAT, so it also gets its placeholder if there is room. */
+    /**
+     * Checks and returns the addresses for a grant. A host with a private address may be behind shared NAT, so its
+     * {@link Placeholder} is added if the grant has room.
+     */
     private List<Ipv4> addresses(List<Ipv4> wanted, NodeKey key, FreeSpace space, Predicate<Holder> own) {
         List<Ipv4> addresses = new ArrayList<>(wanted.stream().distinct().toList());
         for (Ipv4 address : addresses) {
@@ -391,8 +399,8 @@ public final class Granting {
     }
 
     /**
-     * Grants a name at any address, for {@code invite --authority DIR --node-name NAME}. Earlier grants of the name
-     * stay valid. Without a given subnet, the grant covers the whole overlay.
+     * Returns and lists a grant for {@code invite --authority DIR --node-name NAME}, without checking the addresses.
+     * Earlier grants of the name stay valid. Without a given subnet, the grant covers the whole overlay.
      */
     Holder inviteAnywhere(Wish wish, NodeKey key) {
         if (wish.subnets.isEmpty() && !mesh.config().isSet(Setting.OVERLAY_CIDR)) {
@@ -408,7 +416,7 @@ public final class Granting {
         return grant;
     }
 
-    /** Returns the subnets of this grant if its host needs them as a setting, because it would choose others itself. */
+    /** Returns the granted subnets that the host needs as a setting, or none if it would choose them by itself. */
     List<Prefix> subnetsToSet(Holder grant) {
         FreeSpace space = new FreeSpace(mesh, list, any -> false);
         List<Prefix> subnets =
@@ -419,7 +427,10 @@ public final class Granting {
         return mesh.config().isSet(Setting.OVERLAY_CIDR) && oneOfEachFamily && usualSize ? List.of() : subnets;
     }
 
-    /** Lists a group such as {@code web-*}. Its hosts share one pool, so that the end of a host frees its subnet. */
+    /**
+     * Returns and lists the pool of a group such as {@code web-*}: the {@code given} prefixes, its earlier pool, or a
+     * free range. The group's hosts share the pool, so a subnet is free again when its host is gone.
+     */
     public Holder pool(String group, List<Prefix> given) {
         List<Holder> hosts = hostsOf(group);
         FreeSpace space = new FreeSpace(mesh, list, named(group).or(hosts::contains));
@@ -438,7 +449,7 @@ public final class Granting {
         return pool;
     }
 
-    /** Lists a group, and makes this pool the one for all its tokens that name no pool themselves. */
+    /** Calls {@link #pool}, and makes the result the default for the group's tokens that name no pool. */
     public Holder choosePool(String group, List<Prefix> given) {
         Holder pool = pool(group, given);
         list.add(pool);
@@ -454,7 +465,7 @@ public final class Granting {
         return used >= Math.pow(2, length - first.length());
     }
 
-    /** Grants a random name of a group to the holder of a token, who is trusted less than the operator. */
+    /** Returns a grant with a random name in the group. A token's holder is less trusted, so it chooses nothing. */
     Holder groupHost(Holder pool, Ipv4 address, NodeKey key) {
         FreeSpace space = new FreeSpace(mesh, list, any -> false);
         List<Ipv4> addresses = addresses(List.of(address), key, space, any -> false);
@@ -483,7 +494,7 @@ public final class Granting {
                 .toList();
     }
 
-    /** Revokes the listed grants of a host. For a group, it notes that the next mesh key frees the pool. */
+    /** Revokes the listed grants of a host. For a group, records that the next mesh key will free the pool. */
     public void remove(String name) {
         if (name.endsWith("*")) {
             list.revoked.removeIf(one -> one.grant().name().equals(name));
@@ -493,7 +504,7 @@ public final class Granting {
         }
     }
 
-    /** Revokes the earlier names of a host too, even if it runs under one of them, as a thief would let it. */
+    /** Revokes a host's grants, also those for its earlier names, because a thief could run it under any of them. */
     public void expel(String name) {
         Holder self = mesh.member(mesh.config().nodeName()).orElseThrow();
         List<Holder> all =
@@ -515,8 +526,8 @@ public final class Granting {
         }
         list.revive(named(name));
         revokeAliases(name);
-        // A list from a backup may lack the key that the member has now. Any revocation of the name ends a grant
-        // without a key.
+        // Revoke the member's present node key too, because a list from a backup may lack it. A grant that names no key
+        // ends with any revocation of its name.
         mesh.member(name)
                 .filter(member ->
                         member.key().isPresent() || list.valid.stream().noneMatch(named(name)))
@@ -538,12 +549,12 @@ public final class Granting {
                 isAlias(one) && (one.name().equals(name) || presentName(one).equals(name)));
     }
 
-    /** Returns whether the host of this grant has another name now. */
+    /** Returns whether the grant's name differs from the {@link #presentName} of its host, as after a rename. */
     private boolean isAlias(Holder grant) {
         return !presentName(grant).equals(grant.name());
     }
 
-    /** Returns the name under which the grant's node key is a member, or else the last name that it was granted. */
+    /** Returns the name of the member that has the grant's node key, or else the name last granted to that key. */
     private String presentName(Holder grant) {
         Optional<Holder> member = mesh.member(grant.name());
         if (member.isPresent() && (member.get().key().isEmpty() || grant.isSameHolder(member.get()))) {
@@ -576,7 +587,7 @@ public final class Granting {
         }
     }
 
-    /** Frees the pool. The list keeps the name, so that a repeat of the removal differs from a mistyped group. */
+    /** Frees a removed group's pool. The name stays listed, to tell a repeated removal from a mistyped group. */
     private void endGroup(String group) {
         if (list.valid.removeIf(named(group))) {
             list.outdated.add(new Holder(group, Optional.empty(), List.of(), List.of()));
@@ -584,8 +595,8 @@ public final class Granting {
     }
 
     /**
-     * Refuses to go on if the {@link #revocations} and {@code more} other removals would bring the agents close to
-     * forgetting a revocation whose holder still has the mesh key. That holder could then claim its subnets again.
+     * Fails if the {@link #revocations} and {@code more} further removals would exceed {@link #MAX_PLANNED_REMOVALS}.
+     * Agents could soon forget a revocation whose holder still has the mesh key, and it could claim its subnets again.
      */
     public void requireRoomForRemovals(int more) {
         List<Holder> earlier = list.revoked.stream()
@@ -611,10 +622,10 @@ public final class Granting {
             inUse.add(member.name());
             member.key().ifPresent(inUse::add);
         }
-        // An entry without a key is a group, or was signed by hand. Its holder can get the mesh key later.
+        // Skip the entries without a key: groups, and grants signed by hand. Their holders may get the mesh key later.
         List<Holder> hosts =
                 list.valid.stream().filter(one -> one.key().isPresent()).toList();
-        // A host that was renamed a moment ago is known only by its new name.
+        // A host that was just renamed is known only by its new name, so its node key keeps its other grants in use.
         hosts.stream()
                 .filter(one -> inUse.contains(one.name()))
                 .forEach(one -> one.key().ifPresent(inUse::add));
@@ -636,7 +647,7 @@ public final class Granting {
     }
 
     /**
-     * Lists a grant that {@code onlink authority sign} has signed as the user wished. That command needs no agent.
+     * Adds a grant from {@code onlink authority sign} to the list, without any check. That command needs no agent.
      *
      * @return the names of the other holders whose prefixes the grant overlaps
      */

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A name with what it has, or is to get.
+ * A host or group with its node key, addresses and prefixes. It describes either a grant or a member.
  *
- * @param name of a host, or of a group such as {@code web-*}
+ * @param name the name of a host, or of a group such as {@code web-*}
  * @param key the node key; empty for a group, or if it is unknown
  * @param prefixes subnets and LANs, or the pool of a group
  */
@@ -25,7 +25,7 @@ public record Holder(String name, Optional<NodeKey> key, List<Ipv4> addresses, L
         prefixes = prefixes.stream().distinct().sorted().toList();
     }
 
-    /** Reads {@link #toString}; throws {@link IllegalArgumentException}. */
+    /** Parses the output of {@link #toString}. Throws {@link IllegalArgumentException} for an invalid line. */
     static Holder parse(String line) {
         String[] words = line.strip().split("\\s+", -1);
         if (words.length != 4) {
@@ -51,7 +51,7 @@ public record Holder(String name, Optional<NodeKey> key, List<Ipv4> addresses, L
         return name.endsWith("*");
     }
 
-    /** Returns whether both have the same node key. Without keys, the names decide. */
+    /** Returns whether both holders have the same node key or, if neither has a key, the same name. */
     boolean isSameHolder(Holder other) {
         return key.equals(other.key) && (key.isPresent() || name.equals(other.name));
     }
@@ -60,7 +60,7 @@ public record Holder(String name, Optional<NodeKey> key, List<Ipv4> addresses, L
         return !Collections.disjoint(addresses, others);
     }
 
-    /** For a member, this returns whether the member is behind shared NAT. */
+    /** Returns whether all addresses are {@link Placeholder}s. For a member, that means it is behind shared NAT. */
     boolean hasPlaceholder() {
         return addresses.stream().allMatch(Placeholder.RANGE::contains);
     }
@@ -70,8 +70,8 @@ public record Holder(String name, Optional<NodeKey> key, List<Ipv4> addresses, L
     }
 
     /**
-     * Leaves out the prefixes of a host that cover a whole range of the overlay. Such a grant lets its host choose any
-     * subnet, so it holds none.
+     * Returns this holder without the prefixes that cover a whole range of the overlay. Such a grant lets its host
+     * choose any subnet, so it reserves none. A group keeps all its prefixes.
      */
     Holder narrow(Config config) {
         List<Prefix> parts = prefixes.stream()
@@ -80,7 +80,7 @@ public record Holder(String name, Optional<NodeKey> key, List<Ipv4> addresses, L
         return parts.size() == prefixes.size() ? this : new Holder(name, key, addresses, parts);
     }
 
-    /** Throws {@link IllegalArgumentException} if a grant cannot have these values. */
+    /** Converts this holder to an unsigned grant. Throws {@link IllegalArgumentException} for invalid values. */
     public Grant grant() {
         return new Grant(name, addresses, prefixes, key.map(NodeKey::fingerprint));
     }

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * These facts about the running mesh decide, together with the {@link GrantList}, what the authority may grant. They
- * come from the agent on the authority's host. So they can block a grant, or choose among the listed node keys, but
- * they supply no key that the authority has not signed.
+ * A snapshot of the running mesh. Together with the {@link GrantList}, it decides what the authority may grant. The
+ * facts come from the agent on the authority's host, which is not fully trusted. So they can block a grant, or choose
+ * among the listed node keys, but they supply no key that the authority has not signed.
  *
  * @param config the settings of the authority's host
  * @param live the members that have routes, this host included, each with the subnets that it owns
@@ -60,7 +60,7 @@ record MeshFacts(
         StateDirectory state = StateDirectory.of(config.stateDir());
         Map<NodeName, Advertisement> adverts = new HashMap<>();
         PeerCacheFile.read(config.stateDir()).forEach(advert -> adverts.put(advert.name(), advert));
-        // A register that has routed to no host yet counts all expected hosts as gone.
+        // This new register has routes to no host, so its gone() returns all hosts that the mesh expects.
         HostRegister register = new HostRegister(
                 ListFile.hosts(state), node -> false, InstantSource.system(), new HostRegister.Listener() {});
         Map<NodeName, KnownNode> expected = new LinkedHashMap<>();
@@ -79,7 +79,7 @@ record MeshFacts(
         }
         List<Holder> absent = new ArrayList<>();
         for (KnownNode node : expected.values()) {
-            // The files can be five seconds old, so the subnets of a host that has just died may be only in its claim.
+            // The files can be five seconds old, so a host that has just died may have subnets only in its advert.
             Advertisement advert = adverts.get(node.name());
             List<Prefix> subnets = reserved.getOrDefault(node.name(), advert == null ? List.of() : advert.subnets());
             absent.add(new Holder(node.name().text(), node.key(), List.of(node.nodeIp()), subnets));
@@ -102,7 +102,7 @@ record MeshFacts(
         Optional<NodeKey> key = Optional.empty();
         if (advert != null) {
             key = advert.key();
-            // The claim can be five seconds old, so its address counts only if the host has not moved since.
+            // The advert can be five seconds old, so its address counts only if the host has not moved since.
             if (peer.behindNat()
                     || advert.isBehindSharedNat()
                     || advert.privateIp().equals(peer.nodeIp())) {
@@ -125,7 +125,7 @@ record MeshFacts(
         return GrantList.latest(members(), one -> one.name().equals(name));
     }
 
-    /** Returns whether this host routes to a member of that name, or is that member. */
+    /** Returns whether the name belongs to this host, or to a peer to which this host has routes. */
     boolean isLive(String name) {
         return live.stream().anyMatch(one -> one.name().equals(name));
     }

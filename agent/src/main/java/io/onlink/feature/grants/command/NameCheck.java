@@ -9,13 +9,13 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 
-/** This check refuses a name for a new or renamed host that would break the names in DNS, which ignore case. */
+/** Refuses a name for a new or renamed host if it would collide with another name in DNS, which ignores case. */
 public final class NameCheck {
     private NameCheck() {}
 
     /**
-     * Throws {@link IllegalArgumentException} with a message for people if the name differs from a taken one only in
-     * case, or would hide a service that runs or that the settings name. A name that is taken already passes.
+     * Throws {@link IllegalArgumentException} with a message for people if the name differs from a taken name only in
+     * case, or equals a service that runs or that the settings name. An exact match in {@code taken} passes.
      */
     public static void check(String name, Collection<String> taken, Config config, AgentClient agent) {
         if (taken.contains(name)) {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Gives this host its grant: from its own authority for {@code onlink init --grants}, or from a renewal for {@code onlink join}. */
 public record OwnGrant(HostSettings settings, PrintStream out) {
-    /** Creates the authority of a new mesh and this host's node key, and adds the settings for both. */
+    /** Founds a mesh with grants: creates the authority, this host's node key and grant, and their settings. */
     public void found(AuthorityDirectory authority, Config config) throws ExitException {
         ThisHost host = ThisHost.read(config);
         NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
@@ -48,7 +48,10 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
                 .forEach(file -> settings.add(file, settings.fileOf(file).toString()));
     }
 
-    /** For a member: creates the authority if the mesh has none, and renews this host's grant. Returns whether that has changed. */
+    /**
+     * Renews the grant of this host, which is a member, and first creates the authority if the mesh has none. Returns
+     * whether the grant has changed.
+     */
     public boolean renew(AuthorityDirectory authority, Config config) throws ConfigException, ExitException {
         ThisHost host = ThisHost.read(config);
         if (!authority.exists() && config.grant().isPresent()) {
@@ -63,7 +66,7 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
         }
         try {
             if (host.key().isEmpty()) {
-                // A restored backup has no node key.
+                // A host that was restored from a backup has no node key.
                 NodeKeyFile.write(config.stateDir(), config.nodeName(), NodeKeyPair.generate(new SecureRandom()));
                 host = ThisHost.read(config);
             }
@@ -91,7 +94,7 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
 
     private void create(AuthorityDirectory authority) throws ExitException {
         try {
-            // The agent must be able to enter the parent.
+            // The agent must be able to enter the parent directory, so that is not created as a private one.
             HostFiles.makeDirectory(authority.path().getParent());
             var unused = authority.create();
         } catch (IOException e) {
@@ -100,7 +103,7 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
         out.println("created " + authority.path() + ", which signs the grants; keep a secret backup of it");
     }
 
-    /** A host that has an authority never takes another one from an invitation. */
+    /** Returns the public keys that this host trusts. The {@code offered} keys count only if it has none yet. */
     private static String trusted(Config config, String offered) throws ExitException {
         return config.authority().isPresent()
                 ? HostFiles.read(config.authority().get())
@@ -108,8 +111,8 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
     }
 
     /**
-     * Stores a grant for this host's present node key. If the grant has another name, the host gets that name. The
-     * agent needs a restart if it returns true.
+     * Stores a grant for this host's present node key. If the grant has another name, the host gets that name. Returns
+     * true if the grant or the name has changed, so that the agent needs a restart.
      *
      * @throws ExitException if the agent could not run with that grant
      */

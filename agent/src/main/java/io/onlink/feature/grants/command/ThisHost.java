@@ -26,10 +26,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a grant has to cover for this host. It also works without an agent, because an agent does not start if its grant does not fit.
+ * The values of this host that its grant must cover. They can be read without an agent, because an agent does not start
+ * if its grant does not fit.
  *
- * @param publicIp the address of a 1:1 NAT
- * @param key empty before the first start
+ * @param publicIp this host's public address, if it is behind a 1:1 NAT
+ * @param key the node key; empty before the agent's first start
  */
 public record ThisHost(
         Config config, Ipv4 nodeIp, Optional<Ipv4> publicIp, Optional<NodeKey> key, List<Prefix> subnets) {
@@ -59,7 +60,7 @@ public record ThisHost(
         }
     }
 
-    /** The command {@code onlink address}. */
+    /** Runs {@code onlink address}, which prints the node IP. Its JSON also has the name, public IP and node key. */
     public static int print(Invocation call) throws ConfigException, ExitException {
         ThisHost host = read(settings(call));
         call.out()
@@ -78,7 +79,7 @@ public record ThisHost(
         return call.written(0);
     }
 
-    /** A new host may still be called localhost, because its invitation names it. */
+    /** Reads the settings, with a stand-in name if needed: a new host may be called localhost until it joins. */
     private static Config settings(Invocation call) throws ConfigException {
         try {
             return new ConfigReader().readWithAnySubnet(call.flags(), call.environment());
@@ -99,7 +100,7 @@ public record ThisHost(
                 subnets);
     }
 
-    /** Returns what the grant lacks for this host, whatever name it has; empty if it fits. */
+    /** Returns a message on what the grant lacks for this host, or "" if it fits. The name is not compared. */
     String excess(Grant grant, NodeKey ownKey) {
         String excess = grant.excess(
                 grant.node(),

@@ -1,4 +1,4 @@
-/** The authority of a mesh as commands use it: its directory, and the rules for what it grants. */
+/** The commands' side of the authority: its directory, its list of grants, and the rules for what it grants. */
 @NullMarked
 package io.onlink.feature.grants.command;
 

@@ -24,12 +24,12 @@ import java.util.function.Predicate;
  * they would lose lines if the file were replaced or shortened. So a line is overwritten by a comment of the same
  * length, and no other byte moves. A new line takes the place of an empty comment if it fits.
  *
- * @param err gets a line if another command is changing the file
+ * @param err gets a message if this command must wait for another command that is changing the file
  */
 record AuthorizedKeys(Path file, PrintStream err) {
     static final String EMPTY_COMMENT = "#";
 
-    /** Returns the file of the user who runs this command. Java takes the home from the passwd entry, as sshd does. */
+    /** Returns the {@code authorized_keys} of the current user. Java takes the home from passwd, as sshd does. */
     static AuthorizedKeys ofThisUser(PrintStream err) {
         return new AuthorizedKeys(Path.of(System.getProperty("user.home"), ".ssh", "authorized_keys"), err);
     }
@@ -64,7 +64,7 @@ record AuthorizedKeys(Path file, PrintStream err) {
         }
     }
 
-    /** Turns the chosen lines into this comment, which begins with "#". A short line gets the start of the comment. */
+    /** Overwrites each matching line with the comment, which begins with "#" and is cut to the line's length. */
     void disable(Predicate<String> which, String comment) throws ExitException {
         if (lines().stream().noneMatch(which)) {
             return;
@@ -72,14 +72,17 @@ record AuthorizedKeys(Path file, PrintStream err) {
         SettingsLock lock = SettingsLock.take(file, SettingsLock.PATIENCE, err);
         try (lock) {
             while (overwriteFirst(old -> !old.startsWith("#") && which.test(old), comment)) {
-                // The file can have a line several times.
+                // Repeat, because the file can have several matching lines.
             }
         } catch (IOException e) {
             throw notWritten(e);
         }
     }
 
-    /** Returns false if no line is chosen. {@code which} gets the lines without their line breaks. */
+    /**
+     * Overwrites the first matching line with the text, which is padded or cut to the same length. Returns false if no
+     * line matches. {@code which} gets the lines without their line breaks.
+     */
     private boolean overwriteFirst(Predicate<String> which, String text) throws IOException {
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
             byte[] content = new byte[Math.toIntExact(open.length())];
@@ -103,7 +106,10 @@ record AuthorizedKeys(Path file, PrintStream err) {
         }
     }
 
-    /** Lets {@code onlink reset} and a purge disable Onlink's lines, which would invite into this host's next mesh. */
+    /**
+     * Stores the {@link #undoScript} for {@code onlink reset} and a purge of the package. Without it, old tokens would
+     * invite into this host's next mesh.
+     */
     void noteUndo() throws ExitException {
         Undo.note("authorized_keys", undoScript());
     }

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** The time zone in which sshd reads a local time. It is that of the host, whatever the user's variable TZ says. */
+/** The host's time zone, in which sshd reads a token's expiry time. The user's variable TZ does not affect it. */
 final class HostZone {
     static final ZoneId ZONE = of(Path.of("/etc/localtime"));
 
     private HostZone() {}
 
-    /** Returns the zone of a file in the format of localtime(5). It compares the content, as the file can be a copy. */
+    /** Returns the zone of a localtime(5) file. The file can be a copy, so the zone is found by its content. */
     private static ZoneId of(Path file) {
         try {
             long size = Files.size(file);
@@ -24,7 +24,7 @@ final class HostZone {
             }
             return ZoneId.systemDefault();
         } catch (IOException unreadable) {
-            // The C library does the same.
+            // The C library also uses UTC if it cannot read the file.
             return ZoneOffset.UTC;
         }
     }

@@ -21,10 +21,10 @@ import java.util.regex.Pattern;
  *
  * @param arguments the part of the forced command that follows {@code onlink invite}
  * @param passesId whether the forced command tells {@code onlink invite} the ID of this token
- * @param pin empty for a token that was made by hand
+ * @param pin how the token's user data reaches this host's sshd; empty for a token that was made by hand
  */
 record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optional<Pin> pin) {
-    /** The comment of a line that Onlink has written begins with this word. The number is that of the format. */
+    /** This word begins the comment of each key that Onlink writes. Its number is the version of the format. */
     static final String MARK = "onlink-token-1";
 
     /**
@@ -43,16 +43,16 @@ record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optio
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMddHHmmss");
 
     /**
-     * The user data of a token expects these values of this host.
+     * The address, TCP port and host key at which a token's user data expects this host's sshd.
      *
      * @param address an IPv4 address of this host, or "-" if the user data has a DNS name or the address of a NAT
      * @param hostKey the {@link SshKey#id} of the SSH host key
      */
     record Pin(String address, int port, String hostKey) {}
 
-    /** Returns the line for a new token. The command must contain no double quote, backslash or line break. */
+    /** Returns a token's line for {@code authorized_keys}. The command must contain no ", \ or line break. */
     static String line(SshKey key, TokenSummary token, String command, Pin pin) {
-        // OpenSSH before 9.1 knows only the local time.
+        // The expiry is written in local time, because OpenSSH before 9.1 does not accept UTC.
         String expiry = token.expiry()
                 .map(time -> ",expiry-time=\"" + TIME.format(time.atZone(HostZone.ZONE)) + "\"")
                 .orElse("");
@@ -65,12 +65,12 @@ record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optio
         return REVOKED + summary.id() + " " + summary.group() + (passesId ? "" : WITHOUT_ID);
     }
 
-    /** Returns whether the line is the {@link #revocation} of a token of this group that did not pass its ID. */
+    /** Returns whether the line is the {@link #revocation} of a token of this group without {@link #passesId}. */
     static boolean isRevocationWithoutId(String line, String group) {
         return isRevocationOf(line, group) && line.strip().endsWith(WITHOUT_ID);
     }
 
-    /** Returns whether the line is the {@link #revocation} of a token that has this ID or group. */
+    /** Returns whether the line is the {@link #revocation} of a token whose ID or group is {@code word}. */
     static boolean isRevocationOf(String line, String word) {
         if (!line.startsWith(REVOKED)) {
             return false;
@@ -105,7 +105,7 @@ record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optio
         return Optional.of(new JoinToken(new TokenSummary(id, group, expiry), arguments.get(), passesId, pin));
     }
 
-    /** Reads YYYYMMDD[HHMM[SS]][Z]. sshd refuses a key with any other time, so such a token counts as expired. */
+    /** Parses an expiry time, YYYYMMDD[HHMM[SS]][Z]. Other text counts as expired, as sshd refuses such a key. */
     private static Instant time(String text) {
         String digits = text.replaceFirst("(?i)(Z|UTC)$", "");
         if (!digits.matches("[0-9]{8}|[0-9]{12}|[0-9]{14}")) {
@@ -137,7 +137,7 @@ record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optio
                 .isBlank();
     }
 
-    /** Returns the pool that the forced command names, if any. Throws {@link IllegalArgumentException} if invalid. */
+    /** Returns the forced command's --subnet prefixes. Throws {@link IllegalArgumentException} if one is invalid. */
     List<Prefix> pool() {
         return InputText.values(find("--subnet[= ]+(\\S+)", arguments).orElse("")).stream()
                 .map(Prefix::parse)

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** This record is a public SSH key, as OpenSSH writes it: a type such as {@code ssh-ed25519}, and Base64. */
+/** A public SSH key as OpenSSH writes it: a type such as {@code ssh-ed25519}, and the key in Base64. */
 record SshKey(String type, String base64) {
     private static final Pattern TEXT = Pattern.compile("((?:ssh|ecdsa)-[a-z0-9-]+) ([A-Za-z0-9+/=]+)(?:\\s|$)");
 
@@ -17,7 +17,7 @@ record SshKey(String type, String base64) {
         return matcher.lookingAt() ? Optional.of(new SshKey(matcher.group(1), matcher.group(2))) : Optional.empty();
     }
 
-    /** Returns eight hexadecimal digits by which people tell keys apart. They are the same on all hosts. */
+    /** Returns a short ID for people: the first eight hex digits of the key's hash, the same on all hosts. */
     String id() {
         return HexFormat.of().formatHex(Sha256.of(base64.getBytes(StandardCharsets.UTF_8)), 0, 4);
     }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param settings the lines that {@code sshd -T} prints; none if that command fails, and then OpenSSH's defaults count
  */
 record SshServer(List<String> settings) {
-    /** Asks sshd for its settings. Old versions print nothing without {@code -C} if the file has a Match block. */
+    /** Asks sshd for its settings. Old versions need {@code -C} if sshd_config has a Match block. */
     static SshServer read() {
         Programs.Result result = Programs.run("sshd", "-T", "-C", "user=root,host=localhost,addr=127.0.0.1");
         return new SshServer(result.succeeded() ? result.output().lines().toList() : List.of());
@@ -34,7 +34,7 @@ record SshServer(List<String> settings) {
                 .toList();
     }
 
-    /** Returns the TCP port that the settings give for this IPv4 address, or else the general one. */
+    /** Returns the TCP port on which sshd listens at this IPv4 address, or else its setting Port, or else 22. */
     int port(String address) {
         for (String socket : values("listenaddress")) {
             String[] words = socket.split("[: ]", -1);

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** This record is a new SSH key pair in a private directory of {@code /run}, so that it never reaches the disk. */
+/** A new SSH key pair, kept off the disk in a private directory of {@code /run}. Closing it deletes the files. */
 record TemporaryKey(Path directory) implements AutoCloseable {
     static TemporaryKey generate() throws ExitException {
         if (!Programs.exists("ssh-keygen") || !Programs.exists("ssh")) {

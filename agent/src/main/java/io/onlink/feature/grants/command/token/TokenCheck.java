@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds out whether the join tokens of this host work. Tokens with the same {@link JoinToken.Pin} share one trial. */
+/** Checks whether this host's join tokens work. Tokens with equal {@link JoinToken.Pin}s share one trial login. */
 final class TokenCheck {
     private final Config config;
     private final AuthorizedKeys keys;
@@ -31,9 +31,9 @@ final class TokenCheck {
     }
 
     /**
-     * Returns a note whose text begins with the token's title, or nothing if the check finds no fault. A token with a
-     * pin has then passed a trial login. A token that was made by hand gets no trial, because its address is unknown,
-     * and because its line can have any options.
+     * Returns a note on why the token does not work, which begins with the token's title, or nothing if no fault is
+     * found. The check ends with a {@link TrialLogin}. A token that was made by hand gets no trial login, because its
+     * address is unknown, and because its line can have any options.
      */
     Optional<Problem> fault(JoinToken token) throws ExitException {
         TokenSummary summary = token.summary();

@@ -8,7 +8,7 @@ import io.onlink.command.call.Command;
 import io.onlink.command.call.Options;
 import java.util.List;
 
-/** These commands create, list and revoke join tokens. */
+/** Declares the subcommands of {@code onlink token}, which create, list and revoke join tokens. */
 public final class TokenCommands {
     private static final List<Command> TOKENS = List.of(
             new Command(
@@ -41,7 +41,7 @@ public final class TokenCommands {
                     $ onlink token revoke 3fa1c2d4
                     $ onlink token revoke 'web-*'"""));
 
-    /** The feature adds these commands. */
+    /** The top-level command for join tokens, {@code onlink token}. */
     public static final List<Command> COMMANDS = List.of(new Command("token", Command.RARE, TOKENS, """
                         Let the hosts of an autoscaler join by themselves.
                         $ onlink token create 'web-*' > user-data.yaml"""));

@@ -13,10 +13,10 @@ public final class TokenGate {
     private TokenGate() {}
 
     /**
-     * Does nothing for a call of a person, or of a token that has not ended.
+     * Refuses an {@code onlink invite} that comes from a revoked or expired token. A person's call always passes.
      *
      * @param name the host or group that the call invites; empty if it names none
-     * @throws ExitException with the status 77 if the call comes from a token that is revoked or expired
+     * @throws ExitException with the status 77 if the call is refused
      */
     public static void check(Invocation call, String name) throws ExitException {
         String id = call.environment().getOrDefault(JoinToken.VARIABLE, "");
@@ -33,9 +33,9 @@ public final class TokenGate {
     }
 
     /**
-     * Returns whether a forced command with this ID and group gets an invitation. A command without an ID stands for
-     * all such tokens of its group. If the file has never had one, the token may be in a file that Onlink does not
-     * know, and only sshd can judge it.
+     * Returns whether these lines of {@code authorized_keys} allow an invitation for the token with this ID. An empty
+     * ID stands for all tokens of the group that pass no ID. If the lines have no such token, not even a revoked one,
+     * the call is allowed: its token may be in a file that Onlink does not know, and only sshd can judge it.
      */
     static boolean admits(List<String> lines, String id, String group, Instant now) {
         List<JoinToken> candidates = lines.stream()

@@ -33,7 +33,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** This class makes this host accept a join token, for {@code onlink token create} and {@code onlink token add}. */
+/** Makes this host accept a join token, for {@code onlink token create} and {@code onlink token add}. */
 public final class TokenSetup {
     private static final int MAX_USER_DATA_BYTES = 1 << 20;
     private static final int MAX_GROUP_LENGTH = NodeName.MAX_LENGTH - GrantReport.RANDOM_END;
@@ -64,7 +64,7 @@ public final class TokenSetup {
         }
     }
 
-    /** The command {@code onlink token create}. */
+    /** Runs {@code onlink token create}, which authorizes a new SSH key and prints the user data for new hosts. */
     public static int create(Invocation call) throws ConfigException, ExitException {
         String group = call.value(Options.GROUP, "");
         if (!Holder.isGroup(group) || !group.matches("\\w.{1," + MAX_GROUP_LENGTH + "}")) {
@@ -117,7 +117,7 @@ public final class TokenSetup {
         }
     }
 
-    /** The pool is reserved now, so that a person sees a lack of room, and not the first new host. */
+    /** Reserves the group's pool in advance, so that a lack of room fails this command, and not a later join. */
     private void reservePool(AuthorityDirectory authority, String group, List<Prefix> given)
             throws ConfigException, ExitException {
         var unusedKey = authority.usableKey();
@@ -130,7 +130,7 @@ public final class TokenSetup {
         }
     }
 
-    /** The command {@code onlink token add}. */
+    /** Runs {@code onlink token add}, which makes this host accept a token that another member has created. */
     public static int add(Invocation call) throws ConfigException, ExitException {
         TokenSetup setup = new TokenSetup(call);
         if (setup.config.authority().isPresent()) {
@@ -178,7 +178,7 @@ public final class TokenSetup {
         return command;
     }
 
-    /** Both sshd and a shell read the forced command, so a path in it must need no quotes. */
+    /** Returns the absolute path, and fails if it needs quotes: both sshd and a shell parse the forced command. */
     private static String plain(Path path) throws ExitException {
         String text = path.toAbsolutePath().normalize().toString();
         if (!Problem.word(text).equals(text)) {
@@ -188,7 +188,7 @@ public final class TokenSetup {
         return text;
     }
 
-    /** Returns how new hosts reach this host, after a trial login has shown that its sshd accepts a token. */
+    /** Returns the address, port and host key for new hosts. Fails if a trial login fails, unless with --force. */
     private UserData.Inviter thisInviter() throws ExitException {
         String nodeIp = ThisHost.read(config).nodeIp().toString();
         String given = call.value(Options.INVITER_AT, nodeIp);
@@ -217,7 +217,7 @@ public final class TokenSetup {
         return new UserData.Inviter(config.nodeName(), target.host(), port, hostKey);
     }
 
-    /** The shell creates the file of a redirection readable by all users, who could then get the mesh key. */
+    /** Makes a file on standard output private. Any user who reads the user data could get the mesh key. */
     private void protectOutput() {
         Path output = Path.of("/proc/self/fd/1");
         try {
@@ -229,7 +229,7 @@ public final class TokenSetup {
         }
     }
 
-    /** Prints the user data first, so that a failed output leaves no token behind. */
+    /** Prints the user data, and only then authorizes its key, so that a failed output leaves no token behind. */
     private int accept(UserData data, UserData.Inviter inviter, String command) throws ExitException {
         protectOutput();
         call.out().writeBytes(data.text().getBytes(StandardCharsets.UTF_8));

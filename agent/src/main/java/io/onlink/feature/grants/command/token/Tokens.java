@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** This class lists and revokes the join tokens that invite into the mesh of one settings file. */
+/** Lists and revokes this host's join tokens. It ignores tokens whose command names another settings file. */
 public final class Tokens {
-    /** The processes of a connection have the titles "sshd: USER" or, from OpenSSH 9.8 on, "sshd-session: USER". */
+    /** The advice for ending root's SSH connections. From OpenSSH 9.8 on, their processes are "sshd-session". */
     private static final String END_CONNECTIONS =
             "To end all SSH connections of root, also your own, run: pkill -f '^sshd(-session)?: root\\b'";
 
@@ -45,7 +45,7 @@ public final class Tokens {
         this.keys = AuthorizedKeys.ofThisUser(call.streams().err());
     }
 
-    /** The command {@code onlink token list}. */
+    /** Runs {@code onlink token list}, which checks this host's tokens and names those of the other members. */
     public static int list(Invocation call) throws ConfigException, ExitException {
         Tokens tokens = new Tokens(call, AgentLookup.find(call));
         tokens.settings.checkPermission();
@@ -75,7 +75,7 @@ public final class Tokens {
         return call.written(0);
     }
 
-    /** The command {@code onlink token revoke}. It needs no running agent. */
+    /** Runs {@code onlink token revoke}. The command needs no running agent. */
     public static int revoke(Invocation call) throws ConfigException, ExitException {
         String word = call.value(Options.TOKEN, "");
         if (word.isEmpty()) {
@@ -97,7 +97,7 @@ public final class Tokens {
         return call.written(0);
     }
 
-    /** Revokes the tokens with this ID or group, and prints a line for each. Returns whether there ever was one. */
+    /** Revokes the tokens with this ID or group, and prints a line for each. Returns false if none ever existed. */
     public boolean revokeAll(String word) throws ExitException {
         List<JoinToken> chosen =
                 all().stream().filter(one -> one.isCalled(word)).distinct().toList();
@@ -131,11 +131,14 @@ public final class Tokens {
                 .toList();
     }
 
-    /** Tells the agent which tokens there are, if this user may. People can edit {@code authorized_keys} by hand. */
+    /**
+     * Copies a summary of the tokens to the agent's state file {@code tokens}, if this user may write there. People can
+     * edit {@code authorized_keys} by hand, so the summary can be stale.
+     */
     public void updateSummary() {
         Path state = agent.location().stateDir();
         try {
-            // A container sees the state directory of its host, but not the keys.
+            // A container sees its host's state directory but not authorized_keys, so it must not write the summary.
             if (Files.isWritable(state) && !call.isInImage()) {
                 TokenReport.file(state)
                         .keep(all().stream().map(JoinToken::summary).toList());
@@ -174,7 +177,7 @@ public final class Tokens {
         }
     }
 
-    /** Says how to end the connections that could invite into this host's next mesh, after its tokens are erased. */
+    /** Warns, before a reset, that a token's open SSH connection could fetch invitations to the next mesh. */
     public void warnOfConnections() {
         try {
             if (all().stream().anyMatch(token -> !token.passesId())) {
@@ -183,14 +186,14 @@ public final class Tokens {
                                 + " invitations to this host's next mesh. " + END_CONNECTIONS);
             }
         } catch (ExitException unreadable) {
-            // The caller reports that with usableHere.
+            // The caller reports this error through usableHere().
         }
     }
 
-    /** Names the tokens of all members, and the connections, with which a removed host could fetch the next key. */
+    /** Warns of the join tokens and open SSH connections with which a removed host could fetch the next mesh key. */
     public void warnOfThief(String removed) {
         List<String> lines = new ArrayList<>(usableHere());
-        // A member that does not answer does not get the new key either.
+        // Members that do not answer are left out, because they do not get the new mesh key either.
         reported(agent.otherHosts().orElse(List.of())).stream()
                 .filter(one -> !one.host.equals(removed))
                 .forEach(one -> lines.add(one.withAdvice()));
@@ -207,7 +210,7 @@ public final class Tokens {
                         + END_CONNECTIONS);
     }
 
-    /** Another member reports this token. The ID is empty for the rest of a list that did not fit into the report. */
+    /** A join token that another member reports. An empty ID stands for tokens that did not fit into its report. */
     private record Reported(String host, String id, String group) {
         String fact() {
             return host + " accepts "
@@ -233,7 +236,7 @@ public final class Tokens {
         return others.orElse(List.of());
     }
 
-    /** Returns the tokens in these reports. Only a checked ID becomes a part of a printed command. */
+    /** Returns the tokens in these reports. A malformed entry gets an empty ID, as IDs go into printed commands. */
     private static List<Reported> reported(List<Answers.OtherHost> others) {
         List<Reported> reported = new ArrayList<>();
         for (Answers.OtherHost host : others) {

@@ -12,21 +12,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A login as root to this host's own sshd, as a new host would make it. The trial has a key of its own, whose forced
- * command only prints the version of Onlink.
+ * A test login as root to this host's own sshd, as a new host would make it with a join token. The login uses a
+ * temporary key, whose forced command only prints the version of Onlink.
  *
  * @param address an IPv4 address of this host
- * @param port a TCP port
+ * @param port the TCP port of sshd
  */
 record TrialLogin(String address, int port, SshKey hostKey) {
-    /** Onlink does not know why a login fails, so it says where to look. */
+    /** The advice after a failed trial login. Onlink cannot know the cause, so the text says where to look. */
     static final String ADVICE = "sshd must run the forced commands of root's keys, as with 'PermitRootLogin"
             + " forced-commands-only'. Its log may name the cause: journalctl -e -t sshd -t sshd-session";
 
     private static final int MAX_QUOTED = 200;
     private static final int SSH_FAILED = 255;
 
-    /** Makes the trial, and returns what went wrong. The result is empty only if sshd has run this Onlink. */
+    /** Tries the login, and returns what went wrong. Returns nothing if sshd has run this version of Onlink. */
     Optional<String> failure(AuthorizedKeys keys) throws ExitException {
         Programs.Result login;
         try (TemporaryKey key = TemporaryKey.generate()) {

@@ -13,11 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * This record is the user data with which cloud-init joins a new host. It keeps the text, so that the user's additions
- * and comments stay when another inviter is added.
+ * The user data with which cloud-init joins a new host to the mesh. The whole text is kept, so that the user's
+ * additions and comments stay when another inviter is added.
  *
- * <p>The step {@code join-early} of {@code onlink-units} runs the script up to its line "done", without its line "ln".
- * Machine images keep that step for years, so the script must keep these two lines.
+ * <p>The text contains the script {@code join.sh}, which must keep its lines "ln" and "done". The step {@code
+ * join-early} of {@code onlink-units} runs it up to "done" and skips "ln", and machine images keep that step for years.
  */
 record UserData(String text, TokenSummary token, SshKey publicKey) {
     private static final Pattern HEAD =
