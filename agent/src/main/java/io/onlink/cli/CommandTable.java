@@ -37,7 +37,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/** This table defines the commands of the core, with their options and help texts, and adds those of the features. */
+/** Defines the commands of the core, with their options and help texts, and adds the commands of the features. */
 final class CommandTable {
     /** The help lists the commands in this order. */
     private static final List<String> ORDER = List.of(

@@ -9,9 +9,12 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The pages that every local user may read: those of {@code status}, {@code members}, {@code paths}, {@code services}, {@code ping} and {@code ip}. */
+/**
+ * Selects the agent's HTTP pages that every local user may read, and limits the rate of those that send packets. They
+ * serve {@code status}, {@code members}, {@code paths}, {@code services}, {@code ping} and {@code ip}.
+ */
 public final class UserPages {
-    /** As with {@link Endpoint#path}, a final slash stands for all pages below it. */
+    /** The pages that ask no other host. As in {@link Endpoint#path}, a final slash stands for all pages below it. */
     private static final Set<String> LOCAL = Set.of(
             "/v1/status",
             "/v1/status.tty",
@@ -41,15 +44,18 @@ public final class UserPages {
 
     private static final String PING = "/v1/ping/";
 
-    /** The mean times between two pings, and between two questions to other agents, in nanoseconds. Peers answer five questions a second. */
+    /**
+     * The least mean time between two pings of users, and between two of their queries to other agents, in nanoseconds.
+     * Peers answer five queries a second.
+     */
     private static final long PINGS_APART = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final long QUESTIONS_APART = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Added for each member, because a question may go to all. */
+    /** Nanoseconds that each member adds to {@link #QUESTIONS_APART}, because a query may go to all members. */
     private static final long FOR_EACH_MEMBER = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Half of the questions that an agent can have open, so that root can always ask. */
+    /** The most open queries of users to other agents: half the agent's limit, so that root can always ask. */
     private static final int OPEN_QUESTIONS = 2;
 
     private static final int OPEN_PINGS = 16;
@@ -63,7 +69,10 @@ public final class UserPages {
                 .anyMatch(path -> LOCAL.contains(path) || OF_OTHER_HOSTS.contains(path) || path.equals(PING));
     }
 
-    /** Those of the endpoints that users get. The endpoints that send packets have limits. {@code members} is the size of the mesh. */
+    /**
+     * Returns the endpoints that ordinary users may call, with rate limits on those that send packets. {@code members}
+     * supplies the size of the mesh.
+     */
     public static List<Endpoint> among(List<Endpoint> all, IntSupplier members, LongSupplier clock) {
         Limit pings = new Limit(OPEN_PINGS, () -> PINGS_APART, clock);
         Limit questions =
@@ -74,7 +83,7 @@ public final class UserPages {
                 .toList();
     }
 
-    /** Used by the thread of the users' server. */
+    /** Limits the rate and the number of open requests. Only the thread of the users' HTTP server uses this class. */
     private static final class Limit {
         private final List<CompletableFuture<Response>> open = new ArrayList<>();
         private final int most;

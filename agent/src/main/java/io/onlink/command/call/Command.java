@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command, as parser and help know it.
+ * Defines a command of {@code onlink}, for the parser and for the help.
  *
- * @param group its heading in the list of commands
+ * @param group the heading under which the help lists the command
  * @param help the first line is the summary; lines that start with {@code $} are examples
  */
 public record Command(
@@ -31,7 +31,7 @@ public record Command(
         this(name, group, options, action, List.of(), help);
     }
 
-    /** A command that only holds others. */
+    /** Creates a command that has only subcommands, and no action of its own. */
     public Command(String name, String group, List<Command> subcommands, String help) {
         this(name, group, List.of(), call -> ExitException.USAGE, subcommands, help);
     }

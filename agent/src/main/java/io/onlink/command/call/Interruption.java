@@ -3,7 +3,7 @@ package io.onlink.command.call;
 import io.onlink.base.thread.Worker;
 import java.io.PrintStream;
 
-/** Until it is closed, a signal such as Ctrl-C makes the command say how to finish its work. */
+/** While open, makes a signal such as Ctrl-C print that the user must run the command again to finish it. */
 public final class Interruption implements AutoCloseable {
     private final Thread hook;
 
@@ -18,7 +18,7 @@ public final class Interruption implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
-            // The hook runs already.
+            // The JVM is shutting down, so the hook is already running.
         }
     }
 }

@@ -22,11 +22,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One run of a command.
+ * One call of a command, with its parsed arguments, its environment and its streams.
  *
  * @param own the options that the command reads itself
  * @param flags all other words, for {@link ConfigReader}; each flag has the form {@code --key=value}
- * @param whyStopped says from this host's files why its agent is not in the mesh, for a command that finds no agent
+ * @param whyStopped finds in this host's files why the agent is not in the mesh; used if no agent answers
  */
 public record Invocation(
         Command command,
@@ -52,7 +52,7 @@ public record Invocation(
         boolean several = options.stream().anyMatch(one -> one.label().endsWith("..."));
         List<Word> own = new ArrayList<>();
         List<String> flags = new ArrayList<>();
-        // ping(8) takes -c1 for -c 1.
+        // Split "-c1" into "-c 1", because ping(8) accepts both forms.
         List<String> separate = words.stream()
                 .flatMap(word -> word.matches("-[a-z][0-9]+") && names.contains(word.substring(0, 2))
                         ? Stream.of(word.substring(0, 2), word.substring(2))
@@ -85,12 +85,12 @@ public record Invocation(
         }
     }
 
-    /** Returns this call with other words and streams. */
+    /** Returns a copy of this call with other options, flags and streams. */
     public Invocation with(List<Word> otherOwn, List<String> otherFlags, Streams others) {
         return new Invocation(command, otherOwn, otherFlags, environment, others, whyStopped);
     }
 
-    /** One value for each time that the option is given; a missing value is an empty text. */
+    /** Returns one value for each time that the user gave the option. A missing value is an empty string. */
     public List<String> values(Option option) {
         return own.stream()
                 .filter(word -> word.name().equals(option.name()))
@@ -98,12 +98,12 @@ public record Invocation(
                 .toList();
     }
 
-    /** The last value of the option. */
+    /** Returns the last value that the user gave for the option, or else the default. */
     public String value(Option option, String defaultValue) {
         return values(option).stream().reduce(defaultValue, (earlier, later) -> later);
     }
 
-    /** Whether the switch is given. */
+    /** Returns whether the user gave this switch, an option without a value. Throws if it has a value. */
     public boolean has(Option option) throws ExitException {
         if (!values(option).stream().allMatch(String::isEmpty)) {
             throw ExitException.config(option.name() + ": takes no value");
@@ -119,7 +119,7 @@ public record Invocation(
         return has(Options.JSON) || format.equals("json");
     }
 
-    /** The settings among the command's options. */
+    /** Returns the settings for which the command has an option. */
     public Set<Setting> settings() {
         return command.options().stream()
                 .map(Option::setting)
@@ -135,7 +135,10 @@ public record Invocation(
         return new ConfigReader().location(settings(), flags, environment);
     }
 
-    /** How this user runs the command {@code onlink} on another host. Cloud images refuse a login as root. */
+    /**
+     * Returns the start of a shell command that runs {@code onlink} on another host through SSH. It logs in as the user
+     * who called sudo, if there is one, because cloud images refuse a login as root.
+     */
     public String overSsh(String host) {
         return overSsh("", host);
     }
@@ -150,12 +153,12 @@ public record Invocation(
         return streams.out();
     }
 
-    /** Returns the status, unless the output was lost: a key file, for example, would be empty. */
+    /** Returns {@code status}, but fails if output was lost: a redirected key file, for example, would be empty. */
     public int written(int status) throws ExitException {
         if (!out().checkError()) {
             return status;
         }
-        // A reader such as head may end early.
+        // Print no error for a pipe, because a reader such as head(1) may close it early.
         if (streams.writesToPipe()) {
             return ExitException.NOT_WRITTEN;
         }

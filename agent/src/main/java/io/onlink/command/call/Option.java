@@ -4,11 +4,11 @@ import io.onlink.base.config.Setting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A flag or an argument of a command.
+ * A flag or a positional argument of a command.
  *
- * @param name empty for an argument
- * @param label the name of its value; empty for a switch, which has none
- * @param setting the setting that it gives, or null if the command reads it itself
+ * @param name the flag, such as {@code --json}; empty for a positional argument
+ * @param label the placeholder for the value in the help; empty for a switch, which has no value
+ * @param setting the setting that the option sets, or null if the command reads the option itself
  */
 public record Option(
         String name,
@@ -35,7 +35,7 @@ public record Option(
         return of(setting, setting.advice() + "\nDefault: " + setting.defaultText() + ".");
     }
 
-    /** A setting with another text in place of its advice and default. */
+    /** Returns the option for a setting. Its help ends with {@code more} instead of the usual advice and default. */
     public static Option of(Setting setting, String more) {
         String unit = setting.unit().isEmpty() ? "" : " Unit: " + setting.unit() + ".";
         String help = setting.help() + unit + (setting.repeatable() ? REPEATABLE : "") + "\n" + more;

@@ -119,10 +119,10 @@ public final class Options {
     /** A command with these options takes all settings. */
     public static final List<Option> ALL = Setting.commonFirst().map(Option::of).toList();
 
-    /** These options say where the agent is. */
+    /** These options tell a command where to find the running agent. */
     public static final List<Option> PLACE = settings(Setting.RUN_DIR, Setting.CONFIG);
 
-    /** These are the options of a command that prints a page of the agent. */
+    /** These are the options of a command that prints one of the agent's HTTP pages, such as the status. */
     public static final List<Option> PAGE = with(PLACE, JSON, FORMAT);
 
     private Options() {}

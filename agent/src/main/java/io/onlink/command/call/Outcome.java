@@ -7,16 +7,19 @@ import io.onlink.base.http.Json;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a command has done to this host. With {@code --json}, scripts get it as one object; see docs/reference/output.md. */
+/** Records what a command has done to this host, for its {@code --json} output; see docs/reference/output.md. */
 public final class Outcome {
     private final Map<String, Object> fields = Json.object("changed", false);
 
-    /** A command that notes what it does. Returns the exit status. */
+    /** Does the work of a command, records its changes in the {@link Outcome}, and returns the exit status. */
     public interface Action {
         int run(Invocation call, Outcome outcome) throws ConfigException, ExitException;
     }
 
-    /** With {@code --json}, the command asks nothing, and its text for people goes to standard error. A failure prints the object too. */
+    /**
+     * Adds {@code --json} to an action. With that flag, the command asks no questions, writes its usual text to
+     * standard error, and prints its outcome as one JSON object, also after a failure.
+     */
     public static Command.Action of(Action action) {
         return call -> call.wantsJson() ? new Outcome().printAfter(action, call) : action.run(call, new Outcome());
     }
@@ -39,12 +42,12 @@ public final class Outcome {
         return call.written(status);
     }
 
-    /** The command changes something, or would without {@code --dry-run}. */
+    /** Records that the command changes something, or would do so without {@code --dry-run}. */
     public void changed() {
         put("changed", true);
     }
 
-    /** Notes a change if there is one, and returns the argument. */
+    /** Calls {@link #changed()} if the argument is true, and returns the argument. */
     public boolean changedIf(boolean changed) {
         if (changed) {
             changed();

@@ -8,10 +8,10 @@ import java.util.Objects;
 
 /** Asks the person at the terminal. Scripts are not asked. */
 public interface Questions {
-    /** The answer; empty without a terminal. */
+    /** Asks the user, and returns the answer. Without a terminal, it returns an empty string. */
     String ask(String question);
 
-    /** The default is no. */
+    /** Asks a yes/no question, and returns true for yes. An empty answer means no. */
     default boolean confirm(String question) {
         String answer = ask(question + " [y/N] ").strip();
         while (!answer.matches("(?i)y|yes|n|no|")) {
@@ -20,14 +20,14 @@ public interface Questions {
         return answer.matches("(?i)y|yes");
     }
 
-    /** {@code piped} means that standard input has another job, so that it need not be a terminal. */
+    /** Asks at /dev/tty. With {@code piped}, standard input carries the command's data, and need not be a terminal. */
     static Questions atTerminal(Streams streams, boolean piped) {
         return question -> {
             if (!streams.terminal() || (!piped && !Streams.isTerminal(0))) {
                 return "";
             }
             try (BufferedReader terminal = Files.newBufferedReader(Path.of("/dev/tty"))) {
-                // Such as the end of a pasted invitation.
+                // Discard unread input, such as the end of a pasted invitation, so that it is not the answer.
                 if (piped && Streams.isTerminal(0)) {
                     int unused = streams.in().read(new byte[streams.in().available()]);
                 }

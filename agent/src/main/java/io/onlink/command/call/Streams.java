@@ -6,9 +6,9 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The standard streams of a command. {@code terminal} says whether {@code out} is one. */
+/** The standard streams of a command. {@code terminal} says whether {@code out} is a terminal. */
 public record Streams(InputStream in, PrintStream out, PrintStream err, boolean terminal) {
-    /** Whether this file descriptor is a terminal. {@link System#console} cannot tell that for a single one. */
+    /** Returns whether this file descriptor is a terminal. {@link System#console} cannot test a single descriptor. */
     public static boolean isTerminal(int descriptor) {
         return leadsTo(descriptor, "/dev/(pts/|tty|console).*");
     }

@@ -1,4 +1,4 @@
-/** One run of a command: its options and its streams. */
+/** Defines commands and their options, parses a command line, and gives a command its input and output. */
 @NullMarked
 package io.onlink.command.call;
 

@@ -55,10 +55,10 @@ public final class AgentClient {
         UNKNOWN
     }
 
-    /** The result of one round of {@code onlink ping}. */
+    /** The result of one round of {@code onlink ping}: whether the peer answered, and the lines to print. */
     public record Ping(boolean answered, Printout lines) {}
 
-    /** {@code advice} ends the error message if no agent runs. */
+    /** Creates a client. If no agent runs, the text from {@code advice} is appended to the error message. */
     public AgentClient(AgentLocation agent, Supplier<String> advice) {
         this.agent = agent;
         this.advice = advice;
@@ -76,7 +76,7 @@ public final class AgentClient {
         return tryAsk("GET", "/livez").isPresent();
     }
 
-    /** The status of that host, or else of this host. */
+    /** Returns the status of the given host, or of this host if {@code host} is empty. */
     public Printout status(Optional<String> host, Printout.Style style) throws ExitException {
         return page("/v1/status" + style.ending + host.map(name -> "/" + name).orElse(""));
     }
@@ -89,7 +89,7 @@ public final class AgentClient {
         return page("/v1/watch/" + columns);
     }
 
-    /** Whether that host, or else this host, has no problem. */
+    /** Returns whether the given host has no problem. An empty {@code host} means this host. */
     public boolean isHealthy(Optional<String> host) throws ExitException {
         return (host.isPresent() ? get("/v1/check/" + host.get()) : get("/v1/check", "/readyz")).status() == OK;
     }
@@ -102,7 +102,7 @@ public final class AgentClient {
         return page("/v1/history" + style.ending);
     }
 
-    /** The paths from this host to that peer, or else to all peers. */
+    /** Returns the paths from this host to the given peer, or to all peers if {@code peer} is empty. */
     public Printout paths(Optional<String> peer, Printout.Style style) throws ExitException {
         String to = peer.map(name -> "/to/" + name).orElse("");
         String path = "/v1/paths" + style.ending + to;
@@ -113,7 +113,11 @@ public final class AgentClient {
         return page("/v1/paths" + style.ending + "/all");
     }
 
-    /** Throws {@link IllegalArgumentException} if the word is neither an address nor a name. */
+    /**
+     * Returns the output of {@code onlink explain} for an address or a name.
+     *
+     * @throws IllegalArgumentException if the word is neither
+     */
     public Printout explain(String word, Printout.Style style) throws ExitException {
         return page("/v1/explain" + style.ending + "/"
                 + (word.isEmpty() || Ip.isMeant(word) ? Ip.parse(word) : new NodeName(word)));
@@ -129,12 +133,12 @@ public final class AgentClient {
         return new Ping(answered, new Printout(answered ? accepted(reply) : reply.body()));
     }
 
-    /** The address of that host in the mesh, or else of this host. */
+    /** Returns the mesh address of the given host, or of this host if {@code host} is empty. */
     public Ip address(Optional<String> host) throws ExitException {
         return parse(accepted(get("/v1/ip/" + host.orElse(""))).strip(), Ip::parse);
     }
 
-    /** Whether a running agent knows a host by this word. */
+    /** Returns whether an agent runs and knows the host that {@code word} names. */
     public boolean knowsHost(String word) {
         return word.matches("[\\w.-]{1,63}")
                 && tryGet("/v1/ip/" + word, page -> page).isPresent();
@@ -152,7 +156,7 @@ public final class AgentClient {
                         .toList());
     }
 
-    /** Empty while no agent answers. */
+    /** Returns how far the agent has got with joining the mesh, or nothing while no agent answers. */
     public Optional<Progress> progress() throws ExitException {
         Optional<Reply> reply = tryAsk("GET", "/v1/progress");
         return reply.isEmpty()
@@ -179,7 +183,7 @@ public final class AgentClient {
                 .orElse(List.of());
     }
 
-    /** Why {@code encrypt: require} is not safe yet, as one line for people; empty if it is safe. */
+    /** Returns a line that tells the user why {@code encrypt: require} is not safe yet, or nothing if it is safe. */
     public Optional<String> objectionToRequire() {
         return tryAsk("GET", "/v1/require")
                 .or(() -> Optional.of(
@@ -194,7 +198,7 @@ public final class AgentClient {
                 page -> page.lines().map(Answers.OtherHost::parse).toList());
     }
 
-    /** For the key of each mesh-wide setting, the values that some other members have reported. */
+    /** Returns the values that some other members report for the mesh-wide settings, by the setting's key. */
     public Map<String, List<String>> settingsOfMembers() {
         return tryGet("/v1/shared", page -> Answers.byKey(page.lines())).orElse(Map.of());
     }
@@ -203,7 +207,7 @@ public final class AgentClient {
         return page("/v1/settings");
     }
 
-    /** Empty if no agent runs. */
+    /** Returns the settings of the running agent, or nothing if no agent runs. */
     public Optional<Answers.Settings> settings() throws ExitException {
         try {
             return Optional.of(parse(required(send("GET", "/v1/settings")), Answers.Settings::parse));
@@ -217,7 +221,7 @@ public final class AgentClient {
 
     public Answers.Offer offer() throws ExitException {
         String mesh = required(get("/v1/mesh"));
-        // An agent of 0.2.0 lacks the second page, and has no keys in its state directory.
+        // An agent of version 0.2.0 lacks /v1/invite, and has no keys in its state directory.
         Reply more = get("/v1/invite");
         return parse(mesh, page -> Answers.Offer.parse(page, more.status() == OK ? more.body() : "", agent.stateDir()));
     }
@@ -230,7 +234,7 @@ public final class AgentClient {
         return post("/v1/leave");
     }
 
-    /** What the agent has answered, even if it has refused. */
+    /** Asks the agent to leave the mesh. Returns its answer, even a refusal, or nothing if no agent runs. */
     public Optional<Printout> leaveIfRunning() {
         return tryAsk("POST", "/v1/leave").map(reply -> new Printout(reply.body()));
     }
@@ -243,34 +247,34 @@ public final class AgentClient {
         return post("/v1/rekey");
     }
 
-    /** Lets the agent start again with its present files. Routes stay, also with {@code on-stop: leave}. Returns false if none runs. */
+    /** Restarts the agent. Returns false if none runs. Routes stay, even with {@code on-stop: leave}. */
     public boolean restart() {
         boolean runs = isRunning();
         if (runs) {
-            // The run may end before its answer.
+            // The agent may restart before it answers, so a missing answer is no error.
             var unused = tryAsk("POST", "/v1/restart");
         }
         return runs;
     }
 
-    /** Returns the value that {@code parser} reads from a page. This and the next methods are for other clients. */
+    /** Gets a page, and returns what {@code parser} makes of it. The clients of the features use this method. */
     public <T> T value(String page, Function<String, T> parser) throws ExitException {
         return parse(accepted(get(page)), parser);
     }
 
-    /** Returns the value that {@code parser} reads from two pages. */
+    /** Gets two pages, and returns what {@code parser} makes of their bodies. */
     public <T> T value(String first, String second, BiFunction<String, String, T> parser) throws ExitException {
         String body = accepted(get(first));
         return value(second, other -> parser.apply(body, other));
     }
 
-    /** Returns the value of a page, or nothing if the running agent has none yet. */
+    /** Gets and parses a page. Returns nothing if the agent runs but cannot serve the page yet. */
     public <T> Optional<T> valueIfReady(String page, Function<String, T> parser) throws ExitException {
         Reply reply = get(page);
         return reply.status() == OK ? Optional.of(parse(reply.body(), parser)) : Optional.empty();
     }
 
-    /** Returns the value of a job's page. The second argument of {@code parser} says whether the job has ended. */
+    /** Requests and parses the page of a long-running job. {@code parser} also learns whether the job has ended. */
     public <T> T job(String method, String page, BiFunction<String, Boolean, T> parser) throws ExitException {
         Reply reply = ask(method, page);
         if (reply.status() != OK && reply.status() != ACCEPTED) {
@@ -291,7 +295,7 @@ public final class AgentClient {
         return reply.body();
     }
 
-    /** The body of a successful answer. With {@link #ACCEPTED}, the agent has done only a part, and names the rest. */
+    /** Returns the body of a 200 answer, and otherwise throws. 202 means that the agent has done only a part. */
     private static String accepted(Reply reply) throws ExitException {
         return switch (reply.status()) {
             case OK -> reply.body();

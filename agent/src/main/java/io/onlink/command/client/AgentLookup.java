@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 public final class AgentLookup {
     private AgentLookup() {}
 
-    /** A mistake in the settings file, made after the agent's start, is only a warning. */
+    /**
+     * Returns a client for the agent. A mistake in the settings file only causes a warning, because the agent may have
+     * started before the mistake was made.
+     */
     public static AgentClient find(Invocation call) throws ConfigException {
         try {
             return exact(call);
@@ -36,7 +39,7 @@ public final class AgentLookup {
         }
     }
 
-    /** For commands that must not reach another agent by mistake. */
+    /** Like {@link #find}, but fails on a mistake in the settings, so that the command cannot reach the wrong agent. */
     public static AgentClient exact(Invocation call) throws ConfigException {
         AgentLocation agent = call.location();
         return new AgentClient(agent, () -> advice(call, agent));
@@ -44,8 +47,8 @@ public final class AgentLookup {
 
     /**
      * Returns the flags with which {@code config} and {@code doctor} read the settings. If the user gives none and the
-     * file has no subnet, these are the flags of the running agent. They never count for the systemd service, whose
-     * sandbox must not choose what root does.
+     * file has no subnet, these are the flags of the running agent. The flags of the systemd service are never taken,
+     * because a sandboxed process must not choose what root does.
      *
      * @param ignored settings that the command does not take from an agent
      */
@@ -87,7 +90,7 @@ public final class AgentLookup {
                         + ", or give its --run-dir";
     }
 
-    /** Why the agent that the settings file describes is not in the mesh. */
+    /** Returns why this host's agent is not in the mesh, if the host's files or systemd show it. */
     private static Optional<Problem> cause(Invocation call, AgentLocation agent) {
         try {
             HostSettings settings = new HostSettings(call);
@@ -112,12 +115,12 @@ public final class AgentLookup {
 
     private static String howToStart(Invocation call, AgentLocation agent) {
         try {
-            // An agent with flags needs no settings file, but it has left its state.
+            // An agent that ran with flags has no settings file, but it has left state files behind.
             if (!new HostSettings(call).exist() && !Files.exists(StateFile.GENERATION.in(agent.stateDir()))) {
                 return "this host has no settings yet: " + HostSettings.WAYS_IN;
             }
         } catch (ExitException e) {
-            // There is a file, but this user cannot read it.
+            // A settings file exists, but this user cannot read it.
         }
         RunMode mode = RunMode.of(call.environment());
         return (mode == RunMode.SERVICE && !agent.isDefault() ? RunMode.BY_HAND : mode).start();

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 
 /** Waits until the agent of a new host is in the mesh, and says what it waits for. */
 public final class AgentWait {
-    /** How long other hosts may take. The move to UDP needs about 20 s. */
+    /** The usual limit for steps that depend on other hosts. The fallback to the UDP carrier needs about 20 s. */
     public static final Duration PATIENCE = Duration.ofSeconds(45);
-    /** How long a step may take that needs only time, on a very slow host. */
+    /** The limit for steps that depend only on this host, such as the agent's start. It suits a very slow host. */
     private static final Duration SLOW = Duration.ofMinutes(5);
 
     private static final Duration RETRY = Duration.ofMillis(250);
@@ -38,7 +38,7 @@ public final class AgentWait {
     private final Duration patience;
     private final Predicate<Duration> ended;
 
-    /** {@code ended} tells whether an agent has failed that has not answered for that time. */
+    /** Creates a waiter. {@code ended} gets how long the agent has not answered, and says whether it has failed. */
     public AgentWait(AgentLocation agent, PrintStream out, Duration patience, Predicate<Duration> ended) {
         this.client = AgentClient.at(agent);
         this.out = out;
@@ -77,7 +77,7 @@ public final class AgentWait {
                         : now.text());
     }
 
-    /** Asks until there is no objection, or the time is over. Returns the last objections. */
+    /** Polls {@code objections} each second until the list is empty or the limit has passed. Returns the last list. */
     public static <T> List<T> untilNone(Supplier<List<T>> objections, Duration limit) {
         long start = System.nanoTime();
         List<T> last = objections.get();
@@ -88,7 +88,7 @@ public final class AgentWait {
         return last;
     }
 
-    /** Returns whether the condition is met within the time. */
+    /** Polls the condition each second, and returns whether it became true within the limit. */
     public static boolean until(BooleanSupplier condition, Duration limit) {
         return untilNone(() -> condition.getAsBoolean() ? List.of() : List.of(false), limit)
                 .isEmpty();

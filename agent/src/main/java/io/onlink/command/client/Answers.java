@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The answers of the agent that consist of lines, as checked values. The formats are released, so they differ from page to page.
- * Each parser throws {@link IllegalArgumentException} if the agent could not have meant the text.
+ * Parses the agent's line-based pages into checked values. The formats differ from page to page, and cannot change
+ * because released versions use them. Each parser throws {@link IllegalArgumentException} for invalid text.
  */
 public final class Answers {
     private Answers() {}
@@ -31,7 +31,7 @@ public final class Answers {
     /**
      * The settings of the running agent.
      *
-     * @param file empty if the agent reads none
+     * @param file the agent's settings file; empty if it reads none
      * @param lines the settings that do not have their default
      */
     public record Settings(Optional<Path> file, List<Config.Effective> lines) {
@@ -46,7 +46,7 @@ public final class Answers {
                             .toList());
         }
 
-        /** Returns the agent's flags and variables, each as {@code --key=value}. */
+        /** Returns the settings that the agent got from flags or environment variables, each as {@code --key=value}. */
         public List<String> flags() {
             return lines.stream()
                     .filter(Config.Effective::overridesFile)
@@ -54,17 +54,17 @@ public final class Answers {
                     .toList();
         }
 
-        /** Checks the values like those of a user. The file only gives the result its name, and is not read. */
+        /** Validates these settings like a user's input. {@code named} is reported as their file, but is not read. */
         public Config config(Path named) throws ConfigException {
             return ConfigReader.ofContent(named, new byte[0], Config.Effective.variables(lines.stream()));
         }
     }
 
     /**
-     * Another member, for the line that brings a setting to all hosts.
+     * Another member with its settings. {@code onlink set} uses it to print a command that changes all hosts.
      *
      * @param address empty if the host has not answered
-     * @param settings by their keys; none if the host has no subnet yet
+     * @param settings the values by key; empty if the host has no subnet yet
      */
     public record OtherHost(NodeName name, Optional<Ipv4> address, Map<String, List<String>> settings) {
         public static OtherHost parse(String line) {
@@ -75,14 +75,15 @@ public final class Answers {
                     byKey(fields.stream().skip(2)));
         }
 
-        /** Every version that has {@code onlink set} reports the setting {@code names}. */
+        /** Returns whether the host is too old for {@code onlink set}. All later versions report {@code names}. */
         public boolean lacksSetCommand() {
             return !settings.isEmpty() && !settings.containsKey(Setting.NAMES.key());
         }
     }
 
     /**
-     * What an invitation needs. Root on the new host acts on its settings, so only mesh-wide settings pass, and no path.
+     * What the agent supplies for an invitation. Root on the new host applies these settings, so the parser accepts
+     * only mesh-wide settings, and no file paths among them.
      *
      * @param settings each as {@code KEY=VALUE}
      * @param files where the mesh key and the authority's public keys are

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * could control the user's terminal.
  */
 public final class ControlClient {
-    /** The time for a complete answer. {@code leave} answers after the peers have been notified. */
+    /** The limit for a complete answer. It must cover {@code leave}, which notifies the peers before it answers. */
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private static final byte[] END_OF_HEAD = {'\r', '\n', '\r', '\n'};
@@ -116,7 +116,7 @@ public final class ControlClient {
         return reply(received.toByteArray(), length);
     }
 
-    /** The length of the answer in bytes. As long as it is unknown, MAX_VALUE: the answer ends with the connection. */
+    /** Returns the answer's length in bytes, with headers. If unknown, returns MAX_VALUE: read until the end. */
     private static int answerLength(byte[] received) throws IOException {
         int head = headLength(received);
         if (head < 0) {

@@ -13,9 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of the agent's status on which commands decide. It comes from the JSON of {@code onlink status} and {@code onlink paths}.
+ * The part of the agent's status on which commands base decisions. It is parsed from the JSON of {@code onlink status}
+ * and {@code onlink paths}.
  *
- * @param subnets those of this host
+ * @param subnets the subnets of this host
  * @param carriers the names of the carriers in use, and "relaying" if this host is a relay
  */
 public record LiveStatus(
@@ -25,7 +26,7 @@ public record LiveStatus(
     /** A peer. It is silent if gossip has lost its agent. */
     public record Host(NodeName name, Ipv4 nodeIp, boolean behindNat, boolean silent, List<Prefix> subnets) {}
 
-    /** Throws {@link IllegalArgumentException} if a name or an address is invalid. */
+    /** Parses the two JSON pages. Throws {@link IllegalArgumentException} if a name or an address is invalid. */
     public static LiveStatus parse(String statusJson, String pathsJson) {
         Tree status = Tree.parse(statusJson.getBytes(StandardCharsets.UTF_8));
         Tree paths = Tree.parse(pathsJson.getBytes(StandardCharsets.UTF_8));

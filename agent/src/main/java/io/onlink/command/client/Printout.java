@@ -6,7 +6,7 @@ import java.io.PrintStream;
 
 /** Text from the agent that a command only shows to the user. No decision may depend on its words. */
 public record Printout(String text) {
-    /** For whom the agent formats a page. */
+    /** The format in which the agent renders a page: plain text, text for a terminal, or JSON. */
     public enum Style {
         PLAIN(""),
         TERMINAL(".tty"),
@@ -18,18 +18,18 @@ public record Printout(String text) {
             this.ending = ending;
         }
 
-        /** Returns what follows the path of a page in this style. */
+        /** Returns the suffix that selects this style in the URL path of a page, such as ".json". */
         public String ending() {
             return ending;
         }
 
-        /** Returns the style that the user has chosen for a page that has no form for terminals. */
+        /** Returns JSON if the user asked for it, and otherwise PLAIN. Use it for pages without a TERMINAL style. */
         public static Style of(Invocation call) throws ExitException {
             return call.wantsJson() ? JSON : PLAIN;
         }
     }
 
-    /** Ends the last line, if the agent has not. */
+    /** Prints the text, and adds a final line feed if it is missing. */
     public void print(PrintStream out) {
         out.print(text.isEmpty() || text.endsWith("\n") ? text : text + "\n");
         out.flush();

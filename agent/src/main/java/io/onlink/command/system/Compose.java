@@ -6,19 +6,19 @@ import java.util.function.Predicate;
 
 /** Finds a program on this host that can start a Compose file whose containers use the host's network. */
 public final class Compose {
-    /** What to say if there is none. */
+    /** The advice for the user if this host has no Compose program. */
     public static final String MISSING =
             "install Docker or Podman, and docker-compose (on Debian: apt install podman docker-compose), and run this command again";
 
     private Compose() {}
 
-    /** The start of the shell command, up to Compose's own flags. */
+    /** Returns the start of a shell command that runs Compose, or nothing if this host has no suitable program. */
     public static Optional<String> command() {
         return command(line -> Programs.run(line.split(" ", -1)), Programs::exists);
     }
 
     static Optional<String> command(Function<String, Programs.Result> run, Predicate<String> exists) {
-        // The package podman-docker has a command of that name too.
+        // The package podman-docker also installs a command "docker", so check who answers.
         boolean client = run.apply("docker --version").output().startsWith("Docker");
         boolean podman = exists.test("podman");
         boolean docker =
@@ -33,9 +33,9 @@ public final class Compose {
         if (!podman) {
             return Optional.empty();
         }
-        // Podman starts containers at boot only by this unit.
+        // Podman starts containers at boot only if the unit podman-restart is enabled.
         String atBoot = "systemctl enable podman-restart; ";
-        // Versions before 1.1 add a second network, which Podman refuses.
+        // podman-compose before 1.1 adds a second network, which Podman refuses.
         if (run.apply("podman-compose version")
                 .output()
                 .matches("(?s).*podman-compose version:? +(?!0\\.|1\\.0\\.)[0-9].*")) {

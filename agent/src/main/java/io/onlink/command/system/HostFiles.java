@@ -53,7 +53,7 @@ public final class HostFiles {
         }
     }
 
-    /** Readable by all, whatever the umask is. */
+    /** Creates a directory and its missing parents. All users can read them, whatever the umask is. */
     public static void makeDirectory(@Nullable Path directory) throws IOException {
         if (directory != null && !Files.isDirectory(directory)) {
             makeDirectory(directory.getParent());
@@ -66,7 +66,7 @@ public final class HostFiles {
         return Files.isReadable(file) && read(file).equals(text);
     }
 
-    /** Writes a file that all users can read, unless it has this text. Returns whether it did. */
+    /** Writes a file that all users can read, unless it already has this text. Returns whether it was written. */
     public static boolean update(Path file, String text) throws ExitException {
         boolean differs = !has(file, text);
         if (differs) {
@@ -75,7 +75,7 @@ public final class HostFiles {
         return differs;
     }
 
-    /** Makes a symbolic link, in place of whatever has its name. */
+    /** Makes {@code file} a symbolic link to {@code target}, and replaces an existing file of that name. */
     public static void link(Path file, Path target) throws ExitException {
         try {
             if (!Files.isSymbolicLink(file) || !Files.readSymbolicLink(file).equals(target)) {
@@ -88,7 +88,7 @@ public final class HostFiles {
         }
     }
 
-    /** Returns whether there was one. */
+    /** Deletes a file, and returns whether it existed. */
     public static boolean delete(Path file) throws ExitException {
         try {
             return Files.deleteIfExists(file);
@@ -112,7 +112,7 @@ public final class HostFiles {
         return Files.exists(file) ? keys(read(file)) : List.of();
     }
 
-    /** The lines with keys in the text of a key file. */
+    /** Returns the lines of a key file's text that hold keys, without comments and blank lines. */
     public static List<String> keys(String text) {
         return text.lines()
                 .map(InputText::value)

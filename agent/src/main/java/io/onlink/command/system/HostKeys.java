@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The mesh keys of this host, for a command: those of the key file, and what rotations have made of them. */
+/** This host's mesh keys, as a command reads them: the key file, and the state that rotations have stored. */
 public record HostKeys(Keyring file, StoredKeys stored) {
     public static HostKeys read(Path keyFile, Path stateDir) throws ExitException {
         try {
@@ -20,7 +20,7 @@ public record HostKeys(Keyring file, StoredKeys stored) {
         }
     }
 
-    /** {@code source} is for the message of an error. */
+    /** Parses the text of a key file. {@code source} names the origin of the text in an error message. */
     public static Keyring parse(String text, String source) throws ExitException {
         try {
             return Keyring.of(HostFiles.keys(text).stream().map(MeshKey::parse).toList());

@@ -35,7 +35,7 @@ public final class HostSettings {
 
     private final Path file;
     private final List<String> flags = new ArrayList<>();
-    /** Those of them that the user gave. */
+    /** The flags that the user gave, without those that the command adds later. */
     private final List<String> given;
 
     /** Takes the flags that the user gave. They take precedence over {@link #add} and are written to the file, too. */
@@ -65,17 +65,16 @@ public final class HostSettings {
         given = List.copyOf(flags);
     }
 
-    /** The settings file. */
     public Path file() {
         return file;
     }
 
-    /** The file beside it that {@code authority} or {@code grant} names. */
+    /** Returns the path, beside the settings file, for the file of the setting {@code authority} or {@code grant}. */
     public Path fileOf(Setting setting) {
         return file.resolveSibling(setting == Setting.AUTHORITY ? "authority.pub" : "grant");
     }
 
-    /** Whether the user gave its flag. */
+    /** Returns whether the user gave this setting on the command line. */
     public boolean isGiven(Setting setting) {
         return given.stream().anyMatch(flag -> flag.startsWith(setting.flag() + "="));
     }
@@ -95,18 +94,18 @@ public final class HostSettings {
         }
     }
 
-    /** Sets a setting, also if it is there already. */
+    /** Sets a setting, and replaces any value that it already has. */
     public void replace(Setting setting, String value) {
         flags.removeIf(flag -> flag.startsWith(setting.flag() + "="));
         add(setting, value);
     }
 
-    /** Adds those of these settings that have a {@link Setting#recommended} value, unless they are there already. */
+    /** Gives each of these settings its {@link Setting#recommended} value, if it has one and is not set yet. */
     public void recommend(Setting... settings) {
         Stream.of(settings).forEach(setting -> setting.recommended().ifPresent(value -> add(setting, value)));
     }
 
-    /** Adds {@code KEY=VALUE} settings. Repeated ones are a list. */
+    /** Adds {@code KEY=VALUE} settings, except keys that are already set. A repeated key forms a list. */
     public void addAll(List<String> settings) {
         flags.addAll(settings.stream()
                 .map(setting -> "--" + setting)
@@ -123,7 +122,7 @@ public final class HostSettings {
                 .toList();
     }
 
-    /** Fails before anybody pastes a secret. */
+    /** Throws if this user cannot write the settings file. Call it early, before the user pastes a secret. */
     public void checkPermission() throws ExitException {
         Path directory = file.getParent();
         while (directory != null && !Files.exists(directory)) {
@@ -148,7 +147,7 @@ public final class HostSettings {
                         .allMatch(line -> line.isEmpty() || line.startsWith("#"));
     }
 
-    /** What the agent will read. */
+    /** Validates the collected settings, and returns them as the agent will read them. Ignores an existing file. */
     public Config check() throws ConfigException {
         List<String> all = new ArrayList<>(flags);
         all.add(Setting.CONFIG.flag() + "=/dev/null"); // not the file that this host may have
@@ -156,9 +155,9 @@ public final class HostSettings {
     }
 
     /**
-     * The settings in the file, which must exist.
+     * Returns the settings in the file, which must exist.
      *
-     * @throws ExitException if a flag of the user says something else
+     * @throws ExitException if one of the user's flags contradicts the file
      */
     public Config existing() throws ConfigException, ExitException {
         Config found = stored();
@@ -200,7 +199,7 @@ public final class HostSettings {
                 .toList();
     }
 
-    /** The command that removes these settings. */
+    /** Returns the {@code onlink reset} command line that removes this settings file. */
     public String reset() {
         return "onlink reset" + configFlag();
     }
@@ -242,12 +241,12 @@ public final class HostSettings {
         }
     }
 
-    /** The first part of the setting's help. */
+    /** Returns the first clause of the setting's help, as its comment in the settings file. */
     private static String comment(Setting setting) {
         return setting.help().split("[.:;] ", 2)[0].replaceFirst("\\.$", "");
     }
 
-    /** The setting that a user has named. The error suggests a similar one. */
+    /** Returns the setting with this key. For an unknown key, throws an error that suggests a similar key. */
     public static Setting setting(String key) throws ExitException {
         if (key.equals("metrics")) {
             throw ExitException.config("metrics: no such setting; for metrics, run: onlink set http=" + Listen.METRICS);

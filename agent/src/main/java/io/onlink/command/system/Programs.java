@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * <p>A program that misses its deadline is killed with its children, and the call throws {@link NoAnswerException}.
  */
 public final class Programs {
-    /** Docker's command always gets this daemon, whatever context the user has chosen. */
+    /** The socket of this host's Docker daemon. All programs get it, whatever Docker context the user has chosen. */
     public static final String DOCKER_HOST = "unix:///run/docker.sock";
 
     /** A shell returns this exit status for a command that does not exist. */
@@ -36,15 +36,15 @@ public final class Programs {
 
     private static final Duration QUESTION = Duration.ofMinutes(1);
 
-    /** A script or a job of systemd gets this long. The start of a unit can wait two minutes for the network alone. */
+    /** The deadline for shell scripts and systemctl's changes. A unit can wait two minutes for the network alone. */
     private static final Duration CHANGE = Duration.ofMinutes(5);
 
-    /** After this time, standard error tells for what the command waits. */
+    /** After this time, the command prints on standard error which program it is waiting for. */
     private static final Duration NOTICE = Duration.ofSeconds(10);
 
     private Programs() {}
 
-    /** A result has the exit status of a program, and its merged stdout and stderr without surrounding blanks. */
+    /** The exit status of a program, and its merged stdout and stderr without surrounding blanks. */
     public record Result(int status, String output) {
         public boolean succeeded() {
             return status == 0;
@@ -110,7 +110,7 @@ public final class Programs {
         return await(start(command), command, deadline, notice -> {});
     }
 
-    /** Runs a program, and waits for its end until the deadline of its kind. */
+    /** Runs a program and waits for it: five minutes for a script or a change by systemctl, otherwise one minute. */
     public static Result run(String... command) {
         return run(List.of(command), deadline(command), System.err::println);
     }
@@ -131,7 +131,10 @@ public final class Programs {
         }
     }
 
-    /** Reads only the bytes that have arrived, because a child of the program can keep the pipe open for good. */
+    /**
+     * Waits for a program, and returns its output. It never blocks in a read, because a child of the program can keep
+     * the pipe open forever.
+     */
     private static byte[] await(Process process, List<String> command, Duration deadline, Consumer<String> notices)
             throws IOException {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -145,7 +148,7 @@ public final class Programs {
                 if (ended) {
                     return output.toByteArray();
                 } else if (waited > deadline.toNanos()) {
-                    // A script dies before its children, so that it does not go on with its next line.
+                    // Kill the parent before its children, so that a script does not go on with its next line.
                     Stream.concat(Stream.of(process.toHandle()), process.descendants())
                             .toList()
                             .forEach(ProcessHandle::destroyForcibly);
@@ -161,7 +164,7 @@ public final class Programs {
         }
     }
 
-    /** Returns the first words of a command. A script is named by its last line, which does the work. */
+    /** Returns a command's first 80 characters, for messages. For a script, uses the last line, which does the work. */
     private static String name(List<String> command) {
         String text = String.join(" ", command).replaceFirst("(?s)^/bin/sh -c (.*\\n)?", "");
         return "'" + (text.length() > 80 ? text.substring(0, 80) + "..." : text) + "'";

@@ -49,7 +49,7 @@ public enum RunMode {
         this.log = log;
     }
 
-    /** Returns the mode of the agent beside a command with this environment. */
+    /** Returns how this host runs its agent, judged from the calling command's environment and from systemd. */
     public static RunMode of(Map<String, String> environment) {
         if ("true".equals(environment.get(Setting.KUBERNETES.variable()))) {
             return POD;
@@ -59,7 +59,7 @@ public enum RunMode {
         return Service.isInstalled() && (Service.isActive() || serviceCouldStart()) ? SERVICE : BY_HAND;
     }
 
-    /** The service needs settings, and no other agent may have the control socket. */
+    /** Returns whether the systemd service could start: it has settings, and no other agent has the control socket. */
     private static boolean serviceCouldStart() {
         try {
             return !Files.exists(Path.of(Setting.RUN_DIR.defaultText(), "onlink.sock"))

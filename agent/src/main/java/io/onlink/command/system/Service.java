@@ -239,7 +239,7 @@ public final class Service {
         Programs.run("systemctl", "try-restart", NAME).orThrow(what);
     }
 
-    /** A variable in the service's environment overrides the settings file. */
+    /** Returns whether the service will run with the fast path. /etc/default/onlink overrides the settings file. */
     private static boolean wantsFastPath(Config config) throws ExitException {
         Path variables = Path.of("/etc/default/onlink");
         boolean wanted = config.fastPath();
@@ -253,7 +253,7 @@ public final class Service {
         return wanted;
     }
 
-    /** Returns whether the service has the rights to load eBPF programs exactly if the fast path is on. */
+    /** Returns whether the service's eBPF rights match the setting: present with the fast path, absent without. */
     public static boolean hasRightsFor(Config config) throws ExitException {
         return wantsFastPath(config) ? HostFiles.has(FAST_PATH_FILE, FAST_PATH_RIGHTS) : !Files.exists(FAST_PATH_FILE);
     }

@@ -16,16 +16,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which files the systemd service can read. It runs as a user of its own, and its sandbox hides some directories. */
+/** Checks that the systemd service can read its files. It is not root, and its sandbox hides some directories. */
 public final class ServiceAccess {
-    /** By ProtectHome and PrivateTmp (systemd.exec(5)). */
+    /** The service's options ProtectHome and PrivateTmp hide these directories (systemd.exec(5)). */
     private static final List<String> HIDDEN = List.of("/home", "/root", "/run/user", "/tmp", "/var/tmp");
 
     private static final String MOVE = "keep the file in /etc/onlink";
 
     private ServiceAccess() {}
 
-    /** Why the service cannot read these settings, their authority or their grant. Empty if it can, or if they are not its settings. */
+    /**
+     * Returns a problem if the service cannot read the settings file, the authority's key or the grant. Returns nothing
+     * if it can, or if it does not use this settings file.
+     */
     public static Optional<Problem> problem(Config config) {
         Path settings = Path.of(config.text(Setting.CONFIG));
         return settings.equals(ConfigReader.DEFAULT_FILE)
@@ -67,12 +70,15 @@ public final class ServiceAccess {
                     .map(problem ->
                             ours ? problem.run("the file has no secret, so run", command) : problem.advise(MOVE));
         } catch (IOException e) {
-            // The check of the settings names a missing file.
+            // The validation of the settings already reports a missing file.
             return Optional.empty();
         }
     }
 
-    /** A drop-in may add the service to a group other than root. */
+    /**
+     * Returns whether the mode of this file or directory shuts the service out. Access for a group other than root
+     * counts as open, because a systemd drop-in may add the service to that group.
+     */
     private static boolean isClosed(Path path) throws IOException {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(path);
         boolean directory = Files.isDirectory(path);

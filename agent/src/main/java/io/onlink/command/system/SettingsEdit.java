@@ -16,18 +16,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A change of a settings file. The file is always the old or the new one. */
+/** A change of a settings file that can be checked, applied and undone. Each write is atomic. */
 public final class SettingsEdit {
     private final Path file;
     private final Set<String> keys;
     private final byte[] old;
     private final byte[] edited;
 
-    /** Writes nothing yet. A key without values is removed. */
+    /** Prepares the change in memory, without writing the file. A key with an empty list of values is removed. */
     public SettingsEdit(Path file, Map<String, List<String>> changes) throws ExitException {
         this.file = file;
         this.keys = Set.copyOf(changes.keySet());
-        // Refuses a file that is too long.
+        // This call only serves to refuse a file that is too long.
         var unused = HostFiles.read(file);
         try {
             old = Files.readAllBytes(file);
@@ -52,7 +52,7 @@ public final class SettingsEdit {
         return !Arrays.equals(old, edited);
     }
 
-    /** What an agent with this environment reads now; empty if that has a mistake. */
+    /** Returns the old settings as an agent with this environment reads them, or nothing if they are invalid. */
     public Optional<Config> before(Map<String, String> environment) {
         try {
             return Optional.of(ConfigReader.ofContent(file, old, environment));

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Lets one command at a time change a settings file. Two would undo each other's work. */
 public final class SettingsLock implements AutoCloseable {
-    /** How long a command waits for another one. */
+    /** How long a command waits for another command to release the lock. */
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration RETRY = Duration.ofMillis(100);
@@ -57,13 +57,16 @@ public final class SettingsLock implements AutoCloseable {
         }
     }
 
-    /** The last holder deletes the file. So the lock counts only if the path still leads to the file that was opened. */
+    /**
+     * Tries once to take the lock. A holder deletes the lock file on release, so a lock counts only if the path still
+     * leads to the file that was opened.
+     */
     private static Optional<SettingsLock> attempt(Path path) throws IOException {
         try {
-            // A user who can read the file can hold the lock.
+            // Only the owner may open the file, because any user who can read it could hold the lock.
             Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         } catch (FileAlreadyExistsException e) {
-            // Another command runs, or was killed.
+            // Another command holds the lock, or was killed and left the file behind.
         }
         Optional<Object> before = identity(path);
         FileChannel channel;

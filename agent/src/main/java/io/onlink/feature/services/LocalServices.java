@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /**
- * This class follows the instances on this host, and decides which of them the host advertises, and in which role. Any
+ * Follows the service instances on this host, and decides which of them the host advertises, and in which role. Any
  * thread may call it.
  *
  * <p>It reads the files of {@code onlink-containers} when that process reports a change, and on a timer. Instances get
@@ -39,21 +39,25 @@ public final class LocalServices implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofSeconds(2);
 
-    /** While a change waits for its time, the class looks again this often. */
+    /** The polling interval while a change of the advertised instances is being held back. */
     private static final Duration SOON = Duration.ofMillis(250);
 
-    /** The least time between two changes of the advertisement. A peer that confirms a claim needs it unchanged for a second. */
+    /**
+     * The least time between two changes of the advertisement, in nanoseconds. A peer that confirms a claim needs the
+     * advertisement unchanged for a second.
+     */
     private static final long APART = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * Each change raises this run's incarnation in gossip. Agents of all versions accept an incarnation above 1,024 only from the member
-     * itself, which not every host can ask. A new run begins at 0, and keeps all routes.
+     * After this many changes of its instances, the agent begins a new run, which keeps all routes and resets the
+     * incarnation to 0. Each change raises the incarnation. Agents of all versions accept an incarnation above 1,024
+     * only from the member itself, which not every host can ask.
      */
     private static final int CHANGES_OF_A_RUN = 500;
 
     /**
-     * A new run would forget the absent peers and end a rotation, so it waits for both, up to this number of changes.
-     * The further changes take longer than the ten minutes for which a peer is absent.
+     * After this many changes, the agent begins a new run in any case. Until then it waits for absent peers and
+     * rotations, which a new run would forget or end. The extra changes take longer than an absence, ten minutes.
      */
     private static final int MOST_CHANGES = 850;
 
@@ -80,7 +84,7 @@ public final class LocalServices implements AutoCloseable {
     private Runnable newRun = () -> {};
 
     /**
-     * Reads nothing yet.
+     * Creates the object. It reads no instances until {@link #start}.
      *
      * @param drainedFile has the drained services of the last run, and stores each change of them
      * @param onChange is called after {@link #running} or {@link #offered} has changed
@@ -127,7 +131,7 @@ public final class LocalServices implements AutoCloseable {
         }
     }
 
-    /** Takes the offers of the other hosts after a pass. */
+    /** Updates what this class knows of the other hosts' instances. It is called after each pass. */
     synchronized void follow(ServiceDirectory present, long now) {
         mesh = present;
         singles.follow(present, now);
@@ -147,7 +151,7 @@ public final class LocalServices implements AutoCloseable {
             }
         }
         boolean convenient = changeCount >= CHANGES_OF_A_RUN && mesh.absent().isEmpty() && mayRestart.getAsBoolean();
-        // A new run would end the drain of a shutdown.
+        // Begin no new run during a shutdown, because that would end the drain.
         if (!drainedUntilRestart && (convenient || changeCount >= MOST_CHANGES)) {
             LoggerFactory.getLogger(LocalServices.class)
                     .info("the services have changed {} times, so gossip needs a new run", changeCount);
@@ -191,7 +195,7 @@ public final class LocalServices implements AutoCloseable {
         return all;
     }
 
-    /** Takes this host's instances of a service, or of {@link #ALL}, out of the answers until {@link #undrain}. */
+    /** Takes this host's instances of a service, or of {@link #ALL}, out of DNS until {@link #undrain}. */
     public synchronized void drain(String service) {
         drained.add(service);
         drainedHaveChanged();
@@ -213,7 +217,7 @@ public final class LocalServices implements AutoCloseable {
         readAgain();
     }
 
-    /** Takes all instances out of the answers at once, for the rest of this run. Returns whether any was offered. */
+    /** Takes all instances out of DNS at once, for the rest of this run. Returns whether the advertisement changes. */
     public synchronized boolean drainUntilRestart() {
         drainedUntilRestart = true;
         boolean changed = advertise(System.nanoTime());
@@ -228,17 +232,20 @@ public final class LocalServices implements AutoCloseable {
         return drainedUntilRestart ? List.of(ALL) : List.copyOf(drained);
     }
 
-    /** What the access rules cover. An instance may need its peers to become healthy, so health does not count here. */
+    /**
+     * Returns the running instances, which the access rules cover. Unhealthy instances count too, because an instance
+     * may need traffic from other hosts to become healthy.
+     */
     public synchronized List<Instance> running() {
         return Sighting.running(sightings);
     }
 
-    /** What the advertisement has. */
+    /** Returns the instances that this host has in its advertisement. */
     public synchronized List<Instance> offered() {
         return offered;
     }
 
-    /** The instances of one kind of sighting. */
+    /** Returns the instances that were last read with this {@link Sighting.Kind}, such as UP or STOPPING. */
     synchronized List<Instance> seen(Sighting.Kind kind) {
         return sightings.stream()
                 .filter(one -> one.kind() == kind)
@@ -251,7 +258,7 @@ public final class LocalServices implements AutoCloseable {
         return Sighting.outside(lines.orElse(""));
     }
 
-    /** The running instances, each with the reason if it is not advertised. */
+    /** Returns this host's running instances, each with a state that says whether it is advertised, or why not. */
     synchronized List<Listing> listings() {
         return running().stream().map(this::listing).toList();
     }

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The services of the whole mesh as this host sees them, with their notes and their metric. Any thread. */
+/** Tracks the services of the whole mesh, and reports them in the status and the metrics. Any thread may use it. */
 public final class Services implements Subsystem {
     private final Config config;
     private final List<Prefix> subnets;
@@ -31,7 +31,7 @@ public final class Services implements Subsystem {
     private final LostServices lost = new LostServices();
     private volatile ServiceDirectory directory;
 
-    /** The arguments are those of {@link LocalServices}. */
+    /** Creates the subsystem, and passes all arguments on to its {@link LocalServices}. */
     public Services(Config config, List<Prefix> subnets, Stored<String> drained, Runnable onChange) {
         this.config = config;
         this.subnets = subnets;
@@ -53,7 +53,7 @@ public final class Services implements Subsystem {
         return attachment.offering(local.offered());
     }
 
-    /** Without the setting dns, no unit has drained this host. */
+    /** Drains all instances when the host shuts down. Without the setting {@code dns}, no systemd unit has done so. */
     @Override
     public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
         var unused = local.drainUntilRestart();
@@ -99,12 +99,12 @@ public final class Services implements Subsystem {
         return servers;
     }
 
-    /** Ordered by service. The instances of this host come first. */
+    /** Returns the instances on all hosts, ordered by service. Within a service, this host's instances come first. */
     public List<Listing> listings() {
         return directory.with(local.listings());
     }
 
-    /** The answers of DNS in the format of hosts(5). They have only the families that this host has. */
+    /** Returns the services' DNS records in the format of hosts(5), only in the address families that this host has. */
     public String hostsFile() {
         return listings().stream()
                 .filter(Listing::isOk)

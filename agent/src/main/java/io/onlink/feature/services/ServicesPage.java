@@ -19,11 +19,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** This class has the pages of {@code onlink services} and {@code onlink drain}; see docs/services.md. */
+/** Serves the agent's HTTP pages for {@code onlink services} and {@code onlink drain}; see docs/services.md. */
 public final class ServicesPage {
     private ServicesPage() {}
 
-    /** {@code services} is empty while this host has no subnet. */
+    /** Returns the endpoints. Until this host has a subnet, {@code services} is empty and they answer 503. */
     static List<Endpoint> endpoints(Supplier<Optional<Services>> services) {
         Function<Function<Services, Response>, Response> page = render -> services.get()
                 .map(render)

@@ -21,30 +21,30 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
-/** This class implements {@code onlink drain}. */
+/** Implements {@code onlink drain}, which takes this host's service instances out of DNS, or puts them back. */
 public final class DrainCommand {
     private static final Duration PEERS = Duration.ofSeconds(30);
     private static final Duration PEERS_AT_SHUTDOWN = Duration.ofSeconds(5);
     private static final Duration CACHES = Duration.ofSeconds(5);
 
     /**
-     * The instances must stay unchanged for this time after a drain. The agent learns late of a new container, and a
-     * container that exits at once is an instance for a moment after each restart.
+     * {@code --undo} waits until the instances are unchanged for this long. The agent learns late of a new container,
+     * and a container that exits at once looks like an instance for a moment after each restart.
      */
     private static final Duration STEADY = Duration.ofSeconds(3);
 
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** An instance in one of these states is expected to be in the answers soon after the end of its drain. */
+    /** An instance in one of these states is expected to appear in DNS soon after its drain ends. */
     private static final Set<State> ON_ITS_WAY = EnumSet.of(State.DRAINED, State.UNHEALTHY, State.WAITING);
 
-    /** An instance in one of these states gives a deploy no reason to stop. */
+    /** {@code --undo} succeeds only if each running instance is in one of these states. */
     private static final Set<State> READY = EnumSet.of(State.OK, State.STANDBY);
 
     private final Invocation call;
     private final ServicesClient agent;
 
-    /** This is the name of the service, or empty for all services. */
+    /** The name of the service to drain, or empty for all services. */
     private final String service;
 
     private DrainCommand(Invocation call, AgentClient agent, String service) {
@@ -121,7 +121,7 @@ public final class DrainCommand {
         }
     }
 
-    /** Returns 0 only when the instances are in the answers, so that a deploy can go on with the next host. */
+    /** Ends the drain. Returns 0 only when the instances are back in DNS, so that a deploy can safely go on. */
     private int undo() throws ExitException {
         if (!service.isEmpty() && agent.serviceFacts().drained().contains(LocalServices.ALL)) {
             throw new ExitException(1, "all services of this host are drained; to end that: onlink drain --undo");
@@ -152,7 +152,7 @@ public final class DrainCommand {
         return missing.isEmpty() ? 0 : 1;
     }
 
-    /** Waits until this host's instances have stopped changing, and none is on its way into the answers. */
+    /** Waits until this host's instances have stopped changing, and none is still about to appear in DNS. */
     private ServiceFacts awaitSteadyInstances() throws ExitException {
         ServiceFacts facts = agent.serviceFacts();
         long start = System.nanoTime();
@@ -174,7 +174,7 @@ public final class DrainCommand {
         }
     }
 
-    /** Leaves out an instance that has got its stop signal, because its successor may run beside it. */
+    /** Returns this host's instances, except the stopping ones: a replacement may already run beside them. */
     private List<Listing> running(ServiceFacts facts) {
         return facts.own(service).stream()
                 .filter(one -> one.state() != State.STOPPING)
@@ -185,7 +185,7 @@ public final class DrainCommand {
         return new ExitException(1, "the drain has ended, but " + text);
     }
 
-    /** Returns a suggestion for a name that no host offers, or an empty text. */
+    /** Suggests a similar name if no host offers the service that the user named. Otherwise returns an empty string. */
     private String similarName(ServiceFacts facts) {
         List<String> names = facts.listings().stream().map(Listing::service).toList();
         return service.isEmpty() || names.contains(service) ? "" : Suggestions.suggest(service, names);

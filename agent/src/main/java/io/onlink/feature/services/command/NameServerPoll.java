@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * This class asks the name server of each host whether it answers with certain instances. These are the lookups that
- * clients make, so the result covers gossip, the agent and dnsmasq of that host, whichever version it runs.
+ * Asks the name server of each host whether its answers contain certain instances. Clients make the same lookups, so
+ * the result covers gossip, the agent and dnsmasq of that host, whichever version it runs.
  */
 final class NameServerPoll {
     private static final int AT_ONCE = 32;
@@ -41,7 +41,7 @@ final class NameServerPoll {
     }
 
     /**
-     * Waits until all servers answer with all these instances, or with none of them.
+     * Waits until all servers answer with all these instances if {@code present}, or else with none of them.
      *
      * @return the hosts that have not confirmed that within the limit, in the order of their names
      */

@@ -14,7 +14,7 @@ import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.Printout;
 import java.util.List;
 
-/** These commands list services and drain them. */
+/** Defines the commands {@code onlink services} and {@code onlink drain}. */
 public final class ServiceCommands {
     public static final Option DRAINED =
             Option.optional("", "SERVICE", "The name of a service.\nDefault: all services of this host.");
@@ -22,7 +22,6 @@ public final class ServiceCommands {
     public static final Option UNTIL_RESTART = Option.optional(
             "--until-restart", "", "Drain all services until the agent starts again, and wait only 5 s for the peers.");
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS = List.of(
             new Command("services", Command.DETAILS, PAGE, ServiceCommands::services, """
                         List the services with their instances and hosts.

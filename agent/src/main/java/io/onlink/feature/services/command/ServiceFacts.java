@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * This record has what {@code onlink drain} needs to know from the agent.
+ * What {@code onlink drain} needs to know from the agent.
  *
  * @param drained the drained services of this host; {@link LocalServices#ALL} stands for all
  * @param servers the address of each host's name server

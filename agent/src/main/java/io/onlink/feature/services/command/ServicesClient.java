@@ -9,13 +9,13 @@ import io.onlink.feature.services.Listing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** This client asks the agent about services. It follows the rules of {@link AgentClient}. */
+/** Asks the agent about services. Like {@link AgentClient}, it returns only checked values or text to print. */
 public record ServicesClient(AgentClient agent) {
     public Printout services(Printout.Style style) throws ExitException {
         return agent.page("/v1/services" + style.ending());
     }
 
-    /** The first address of each instance to which the name of a service leads. This host's instances come first. */
+    /** Returns the first address of each instance of the service that is in DNS. This host's instances come first. */
     public List<Ip> instances(String service) {
         return agent.tryGet(
                         "/v1/services.json",

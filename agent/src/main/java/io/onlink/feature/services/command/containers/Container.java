@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * This record has what Onlink needs to know of a container that has not ended. All texts come from the user or from an
- * image, so they can contain anything. They are in lower case.
+ * What Onlink needs to know of a container that has not ended. All texts come from the user or from an image, so they
+ * can contain anything. They are in lower case.
  *
  * @param pid the ID of its first process on the host
- * @param addresses those in the network onlink, IPv4 first; none if it is outside that network
+ * @param addresses its addresses in the container network {@code onlink}, IPv4 first; none if it is not attached
  * @param aliases its further names in that network
- * @param hostName Docker answers this name too; empty for Podman
- * @param labels those that Onlink reads
+ * @param hostName its host name, which Docker's DNS answers too; empty for Podman
+ * @param labels the labels that Onlink reads
  */
 record Container(
         String name,
@@ -30,18 +30,18 @@ record Container(
     /** A container is in exactly one of these conditions. */
     enum Condition {
         SERVING,
-        /** It is paused, or it has a health check and is not healthy. */
+        /** The container is paused, or it has a health check and is not healthy. */
         UNHEALTHY,
-        /** It has got its stop signal. */
+        /** The container has received its stop signal. */
         STOPPING,
-        /** It only holds the network of a pod. */
+        /** The container only holds the network namespace of a Podman pod. */
         INFRA,
-        /** {@code docker compose run} has started it, with the labels of a service. */
+        /** {@code docker compose run} started the container. It has a service's labels, but is no instance. */
         ONE_OFF
     }
 
     /**
-     * This record has the labels that Onlink reads.
+     * The labels of a container that Onlink reads.
      *
      * @param services the words of {@code onlink.service}
      * @param single whether {@code onlink.single} is set, and is not a word for "no"
@@ -86,7 +86,7 @@ record Container(
 
     private static Condition condition(Tree json, boolean signalled) {
         Tree state = json.at("State");
-        // Podman 3 has the second name. Podman also knows results such as "reset", which do not mean healthy.
+        // Podman 3 calls the field "Healthcheck". Podman also has results such as "reset", which do not mean healthy.
         String health = state.text("Health", "Status") + state.text("Healthcheck", "Status");
         if (json.text("Config", "Labels", "com.docker.compose.oneoff").equalsIgnoreCase("true")) {
             return Condition.ONE_OFF;
@@ -120,7 +120,7 @@ record Container(
         return !addresses.isEmpty();
     }
 
-    /** Returns its name, and then its aliases. */
+    /** Returns the container's name, followed by its aliases. */
     List<String> names() {
         return Stream.concat(Stream.of(name), aliases.stream()).distinct().toList();
     }

@@ -17,20 +17,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * This record has the lines that follow from the containers of one runtime. It does no input or output. Each line has
+ * The lines of the files that describe the containers of one runtime. The record does no input or output. Each line has
  * only parsed addresses and checked names, so no label or alias can add a line of its own.
  *
  * @param names the lines {@code ADDRESS NAME #PID} for dnsmasq. A reverse lookup gets the first name of an address
  * @param services the lines {@code KIND NAME PID ADDRESS...} that the agent's class {@code Sighting} describes
- * @param shared the names in the network that several Compose projects use, for people
+ * @param shared one line for the user about each container name that several Compose projects use
  */
 record ContainerFiles(List<String> names, List<String> services, List<String> shared) {
-    /** DNS can have these names, up to {@link #MAX_NAME} characters (RFC 1035 section 2.3.4). */
+    /** Matches a valid DNS name, which may have up to {@link #MAX_NAME} characters (RFC 1035 section 2.3.4). */
     private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{1,63}(\\.[a-z0-9_-]{1,63}){0,126}");
 
     private static final int MAX_NAME = 253;
 
-    /** Computes the lines. {@code domain} is that of this host, such as {@code b.onlink}. */
+    /** Computes the lines for these containers. {@code domain} is this host's DNS domain, such as {@code b.onlink}. */
     static ContainerFiles of(List<Container> containers, String domain) {
         List<Container> sorted = containers.stream()
                 .sorted(Comparator.comparing(Container::name))
@@ -72,7 +72,7 @@ record ContainerFiles(List<String> names, List<String> services, List<String> sh
         return lines;
     }
 
-    /** Returns the lines for the containers at one address. */
+    /** Returns the service lines for the containers that share one address: a pod, or a single container. */
     private static List<String> services(List<Container> pod) {
         Container speaker = speaker(pod);
         String where = " " + speaker.pid() + " "
@@ -105,7 +105,10 @@ record ContainerFiles(List<String> names, List<String> services, List<String> sh
         return lines;
     }
 
-    /** Returns the container whose condition counts for a pod. A pod serves if it has programs, and all of them do. */
+    /**
+     * Returns the container whose condition counts for the whole pod. A pod serves only if it has application
+     * containers, and all of them serve.
+     */
     private static Container speaker(List<Container> pod) {
         List<Condition> order =
                 List.of(Condition.STOPPING, Condition.UNHEALTHY, Condition.SERVING, Condition.INFRA, Condition.ONE_OFF);
@@ -123,7 +126,10 @@ record ContainerFiles(List<String> names, List<String> services, List<String> sh
         };
     }
 
-    /** Both runtimes answer an alias themselves. Docker also answers NAME.onlink for any name and the host name. */
+    /**
+     * Returns the service names that the runtime's own DNS resolves to this container. Both runtimes answer an alias
+     * NAME.onlink. Docker also appends ".onlink" to each name and to the host name.
+     */
     private static List<String> answeredByRuntime(Container container) {
         boolean isDocker = !container.hostName().isEmpty();
         List<String> words = new ArrayList<>(container.names());
@@ -136,8 +142,8 @@ record ContainerFiles(List<String> names, List<String> services, List<String> sh
     }
 
     /**
-     * Returns each name in the network that a second project uses too. The second service may lie outside the network,
-     * because the runtime looks up a short name in all networks of the client.
+     * Returns a line for each name in the network onlink that two Compose projects use. The second container may be
+     * outside that network, because the runtime looks up a short name in all networks of the client.
      */
     private static List<String> shared(List<Container> containers) {
         Set<String> attached = new TreeSet<>();
@@ -169,7 +175,7 @@ record ContainerFiles(List<String> names, List<String> services, List<String> sh
     }
 
     /**
-     * Returns the lines that still hold while the runtime gives no answer: those of the processes that still run.
+     * Returns only the lines whose processes still run. These lines stay valid while the runtime gives no answer.
      *
      * @param stopping whether the runtime is stopping all its containers
      */
@@ -185,7 +191,7 @@ record ContainerFiles(List<String> names, List<String> services, List<String> sh
                 left.isEmpty() ? List.of() : shared);
     }
 
-    /** Returns the lines of both. */
+    /** Returns these lines and those of {@code other}, without duplicates. */
     ContainerFiles and(ContainerFiles other) {
         return new ContainerFiles(both(names, other.names), both(services, other.services), both(shared, other.shared));
     }
@@ -206,7 +212,7 @@ record ContainerFiles(List<String> names, List<String> services, List<String> sh
         return process(line).anyMatch(runs::test);
     }
 
-    /** The process ID is the third word in both kinds of line. */
+    /** Returns the process ID in a name line or service line. It is the third word in both. */
     private static Stream<Long> process(String line) {
         String[] words = line.replace("#", "").split(" ", -1);
         return words.length > 2 && words[2].matches("[0-9]{1,9}") ? Stream.of(Long.valueOf(words[2])) : Stream.empty();

@@ -19,22 +19,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
- * This loop keeps the files of one runtime equal to its containers.
+ * Keeps the name and service files of one runtime, Docker or Podman, in line with its containers.
  *
- * <p>It works like the agent's route loop. A pass reads all containers, computes the {@link ContainerFiles}, and writes
- * those that differ. An event only asks for a pass, and so does a slow timer. So a lost event only delays a change, and
- * the loop needs no time of day.
+ * <p>It works like the agent's loop. A pass reads all containers, computes the {@link ContainerFiles}, and writes those
+ * that differ. An event only asks for a pass, and so does a slow timer. So a lost event only delays a change, and the
+ * loop needs no time of day.
  *
- * <p>Writing has a thread of its own, which never waits for the runtime. It takes the {@link LastAnswers}, and leaves
+ * <p>A separate thread writes the files, and never waits for the runtime. It takes the {@link LastAnswers}, and leaves
  * out the processes that have ended.
  */
 final class ContainerLoop {
     private static final Duration RESYNC = Duration.ofMinutes(2);
 
-    /** The loop looks again after this time while the runtime fails, or while containers outlast their runtime. */
+    /** The delay before the next pass while the runtime fails, or is stopped although its containers still run. */
     private static final Duration RETRY = Duration.ofSeconds(2);
 
-    /** The loop waits this long after the same failure has happened twice. */
+    /** The delay before the next pass once the same failure has happened twice. */
     private static final Duration SLOW_RETRY = Duration.ofSeconds(10);
 
     private final ContainerSource source;
@@ -49,7 +49,7 @@ final class ContainerLoop {
     private final Set<String> errors = ConcurrentHashMap.newKeySet();
     private Object fingerprint = "";
 
-    /** The lines from before the start of this process. They stand in for the answers that are still missing. */
+    /** The lines that the files had when this process started. They stay until the runtime's answers replace them. */
     private ContainerFiles inherited;
 
     private ContainerFiles files;
@@ -57,7 +57,7 @@ final class ContainerLoop {
     /** The values from which {@link #files} was computed. */
     private List<Object> basis = List.of();
 
-    /** Since when the runtime has let no pass come to its end, by {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} at which the first unfinished pass began. Empty after a pass has finished. */
     private volatile OptionalLong askedAt = OptionalLong.empty();
 
     private volatile boolean wasRead;
@@ -69,11 +69,14 @@ final class ContainerLoop {
     /**
      * Where the files go, and who learns of a change. The callbacks must return at once.
      *
-     * @param domain that of this host
+     * @param domain this host's DNS domain
      */
     record Place(Path directory, String domain, Runnable onNewServices, Runnable onNewNames) {}
 
-    /** {@code beforeRead} runs in each pass that asks the runtime. The status names a question after {@code late}. */
+    /**
+     * Creates the loop for one runtime. {@code beforeRead} runs in each pass before the containers are read. {@code
+     * onlink status} reports a query that the runtime leaves unanswered for {@code late}.
+     */
     ContainerLoop(ContainerSource source, Place place, Duration late, Runnable beforeRead) throws IOException {
         this.source = source;
         this.place = place;
@@ -159,10 +162,10 @@ final class ContainerLoop {
                     // The next pass subscribes again, and reports the error if it cannot read the containers either.
                 }
                 following.set(false);
-                // A runtime that ends the events at once would otherwise be asked without a pause.
+                // Wait longer if the event stream ended at once, so that the runtime is not asked without a pause.
                 job.runWithin(System.nanoTime() - start > RETRY.toNanos() ? RETRY : SLOW_RETRY);
             });
-            // Podman does not say when its events begin, so a further pass covers the time before that.
+            // Podman does not confirm the subscription, so a further pass finds changes from before it began.
             events.after(RETRY, () -> {
                 if (following.get()) {
                     trigger();
@@ -175,7 +178,7 @@ final class ContainerLoop {
         return new File("/proc/" + pid).exists();
     }
 
-    /** Returns the IDs whose answers are late. {@link LastAnswers#LIST} stands for the whole runtime. */
+    /** Returns the containers' IDs whose answers are late. {@link LastAnswers#LIST} stands for the whole runtime. */
     private List<String> unanswered() {
         List<String> ids = available ? answers.unanswered(late) : List.of();
         long now = System.nanoTime();
@@ -190,7 +193,7 @@ final class ContainerLoop {
         List<Container> running = answers.running(ContainerLoop::runs);
         inherited = inherited.ofRunning(
                 pid -> !complete && runs(pid) && running.stream().noneMatch(one -> one.pid() == pid), false);
-        // Most passes find nothing new, and the lines cost more time than the questions.
+        // Compute the lines only after a change: most passes find none, and computing costs more than asking.
         List<Object> now = List.of(running, inherited, stopping);
         if (!now.equals(basis)) {
             basis = now;

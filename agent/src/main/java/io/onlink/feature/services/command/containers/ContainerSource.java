@@ -13,25 +13,25 @@ interface ContainerSource {
 
     /**
      * Returns a value that changes when the runtime is installed, starts or stops. It is read every few seconds, so it
-     * starts no process. Any thread may call this method.
+     * must start no process. Any thread may call this method.
      */
     Object fingerprint();
 
     /** Returns whether the runtime can be asked now. */
     boolean isAvailable();
 
-    /** Returns whether the containers go on while the runtime is not available. */
+    /** Returns whether the containers keep running while the runtime is not available. */
     boolean keepsContainers();
 
     /**
-     * Asks for the containers that have not ended. It may leave out those that have nothing to do with the mesh. The
-     * method does not wait for the answer about a busy container.
+     * Asks the runtime for the containers that have not ended, and stores them in {@code answers}. It may leave out
+     * those that have nothing to do with the mesh. The method does not wait for the answer about a busy container.
      */
     void read(LastAnswers answers) throws IOException;
 
     /**
-     * Runs {@code trigger} after each event that may matter, and returns when the runtime ends the events.
-     * The caller gives this method a thread of its own.
+     * Runs {@code trigger} after each event that may matter, and blocks until the runtime closes its event stream. The
+     * caller gives this method a thread of its own.
      */
     void followEvents(Runnable trigger) throws IOException;
 }

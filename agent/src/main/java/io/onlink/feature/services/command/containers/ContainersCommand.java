@@ -15,7 +15,6 @@ public final class ContainersCommand {
     private static final Option FOLLOW =
             Option.optional("--follow", "", "Keep running, and keep the names and services of the containers current.");
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS =
             List.of(new Command("containers", Command.FOR_UNITS, List.of(FOLLOW), ContainersCommand::containers, """
                         Follow the networks and containers of Docker and Podman. The service runs it.

@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This class is the process of {@code onlink-containers.service}. It runs a {@link ContainerLoop} for each runtime.
- * It also carries out the agent's quick {@link RootRequest}s, so that a new host or instance starts no JVM.
+ * The process of {@code onlink-containers.service}. It runs a {@link ContainerLoop} for each runtime. It also carries
+ * out the agent's quick {@link RootRequest}s, so that a new host or instance starts no JVM.
  *
  * <p>The main thread only waits for inotify and a timer. Each part that can wait for another process has a thread of
  * its own, so that a frozen agent or runtime delays nothing else.
@@ -39,10 +39,10 @@ public final class ContainersDaemon {
     /** The daemon looks this often, in milliseconds, for a started runtime or agent, and for an ended container. */
     private static final long CHECK_MILLIS = 3000;
 
-    /** Podman writes several pages for one change. */
+    /** The delay before Podman's database is read after a write, because one change takes several writes. */
     private static final Duration GATHER = Duration.ofMillis(20);
 
-    /** The status names a runtime that has left a question open for this time. */
+    /** {@code onlink status} reports a runtime that leaves a query unanswered for this long. */
     private static final Duration LATE = Duration.ofSeconds(10);
 
     private final Path runDir = Path.of(Setting.RUN_DIR.defaultText());
@@ -125,7 +125,7 @@ public final class ContainersDaemon {
         }
     }
 
-    /** systemd deletes the agent's run directory when the agent stops. */
+    /** Watches the agent's run directory for requests, and renews the watch: systemd deletes it at each stop. */
     private void watchRunDir() {
         if ((ofRunDir == null || !ofRunDir.isValid()) && runDir.toFile().isDirectory()) {
             try {
@@ -177,10 +177,10 @@ public final class ContainersDaemon {
         }
     }
 
-    /** Onlink's filters must know each bridge of containers. A running agent tells them itself. */
+    /** Adds new container bridges to Onlink's packet filters, unless an agent runs, which does that itself. */
     private void followBridges() {
         try {
-            // An agent has this socket once its settings are valid.
+            // A running agent holds this abstract Unix socket once its settings are valid.
             if (!Files.readString(Path.of("/proc/net/unix"), StandardCharsets.ISO_8859_1)
                     .contains(" @onlink-114\n")) {
                 EarlyWorkloads.followBridges();

@@ -27,11 +27,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
- * This class reads Docker's containers through the Engine API on its socket. It speaks HTTP/1.0 (RFC 1945), so that a
- * body is plain JSON that ends with the connection. The paths have no version, so each daemon answers in its own one.
+ * Reads Docker's containers through the Engine API on its socket. It speaks HTTP/1.0 (RFC 1945), so that a body is
+ * plain JSON that ends with the connection. The paths have no API version, so each daemon uses its own version.
  */
 final class DockerSource implements ContainerSource {
-    /** A pass waits this long for one container. Docker usually needs a few milliseconds. */
+    /** A pass waits this long for Docker's answer about one container. Docker usually needs a few milliseconds. */
     private static final Duration PATIENCE = Duration.ofMillis(100);
 
     /** This file remembers Docker's option {@code live-restore} for the time in which Docker cannot be asked. */
@@ -75,7 +75,7 @@ final class DockerSource implements ContainerSource {
         } catch (IOException missing) {
             return false;
         }
-        // Through docker.socket, a question would start a Docker that was stopped on purpose.
+        // Do not connect if only docker.socket is active: socket activation would start a Docker that the user stopped.
         List<String> states = Programs.run("systemctl", "is-active", "docker.service", "docker.socket")
                 .output()
                 .lines()
@@ -84,7 +84,7 @@ final class DockerSource implements ContainerSource {
         if (stopped && states.get(1).equals("active")) {
             return false;
         }
-        // A stopped docker.socket leaves its file behind.
+        // Try to connect, because a stopped docker.socket leaves its file behind.
         try (SocketChannel channel = connect(new AtomicBoolean())) {
             return channel.isConnected();
         } catch (ClosedChannelException late) {
@@ -105,7 +105,7 @@ final class DockerSource implements ContainerSource {
 
     @Override
     public void read(LastAnswers answers) throws IOException {
-        // Docker makes this list without the locks of the containers.
+        // Docker makes this list without locking the containers, so a busy container cannot delay it.
         List<Tree> all = get("/containers/json").list();
         Set<String> projects = all.stream()
                 .filter(DockerSource::isInNetwork)
@@ -177,7 +177,10 @@ final class DockerSource implements ContainerSource {
         }
     }
 
-    /** Returns the body of the answer. An error of {@link #INSPECT} passes, so that it hides no other container. */
+    /**
+     * Sends a GET request, and returns the body of the answer. An HTTP error throws, except for {@link #INSPECT}, so
+     * that one vanished container does not hide the others.
+     */
     private BufferedReader open(String path, AtomicBoolean answered) throws IOException {
         SocketChannel channel = connect(answered);
         BufferedReader in =

@@ -19,13 +19,13 @@ import java.util.function.LongPredicate;
  * Keeps the last answer of a runtime about each container. Any thread may call it.
  *
  * <p>A runtime locks a container for a whole copy or export, and a question about that container waits as long. So a
- * late question keeps its thread, and the other questions get a new one. The last answer holds until the next one.
+ * slow question keeps its thread, and the other questions get a new thread. An answer stays valid until the next.
  */
 final class LastAnswers {
-    /** Stands in place of an ID for the question which containers there are. */
+    /** The pseudo container ID under which the question for the list of all containers is tracked. */
     static final String LIST = "list";
 
-    /** A question must end by its own deadline. */
+    /** A query to the runtime. It must enforce its own deadline, because this class never cancels it. */
     interface Question {
         List<Container> ask() throws IOException;
     }
@@ -43,15 +43,15 @@ final class LastAnswers {
     private final Consumer<String> onError;
     private Worker worker = new Worker("question");
 
-    /** Both callbacks must return at once. */
+    /** {@code onLateAnswer} runs for an answer that {@link #ask} did not await. Both callbacks must return at once. */
     LastAnswers(Runnable onLateAnswer, Consumer<String> onError) {
         this.onLateAnswer = onLateAnswer;
         this.onError = onError;
     }
 
     /**
-     * Asks about one container, and waits at most for {@code patience}. If the last question is still open, the method
-     * returns at once, and that question is repeated after its answer, which may be older than this call.
+     * Asks about one container, and waits at most for {@code patience}. If an earlier question about the container is
+     * still open, the method returns at once. That question is then repeated, because its answer may be out of date.
      */
     synchronized void ask(String id, Duration patience, Question question) {
         Subject subject = expect(id);
@@ -76,7 +76,7 @@ final class LastAnswers {
     private void answer(Subject subject, Question question) {
         try {
             while (store(subject, question.ask())) {
-                // A newer pass has asked meanwhile.
+                // Repeat the question, because a newer pass has asked while it was open.
             }
         } catch (IOException | NoAnswerException e) {
             synchronized (this) {
@@ -87,7 +87,7 @@ final class LastAnswers {
         }
     }
 
-    /** Returns whether the question must be repeated. */
+    /** Stores an answer, and returns whether the question must be repeated. */
     private synchronized boolean store(Subject subject, List<Container> containers) {
         subject.containers = containers;
         subject.asking = subject.askAgain;
@@ -106,19 +106,19 @@ final class LastAnswers {
         return subject;
     }
 
-    /** Stores an answer that the caller has got itself. */
+    /** Stores an answer that the caller got from the runtime without {@link #ask}. */
     synchronized void put(String id, List<Container> containers) {
         Subject subject = new Subject();
         subject.containers = containers;
         subjects.put(id, subject);
     }
 
-    /** Forgets all other containers. */
+    /** Forgets all containers except those with these IDs. */
     synchronized void keepOnly(Collection<String> ids) {
         subjects.keySet().removeIf(id -> !id.equals(LIST) && !ids.contains(id));
     }
 
-    /** Returns the IDs that have had no answer for at least this time. */
+    /** Returns the IDs of the containers whose questions have been unanswered for at least this time. */
     synchronized List<String> unanswered(Duration time) {
         long now = System.nanoTime();
         List<String> ids = new ArrayList<>();
@@ -131,7 +131,7 @@ final class LastAnswers {
         return ids;
     }
 
-    /** Returns the containers whose processes run. It forgets the others, because their process IDs may return. */
+    /** Returns the containers whose processes run. Forgets the others, because the kernel may reuse their PIDs. */
     synchronized List<Container> running(LongPredicate runs) {
         List<Container> all = new ArrayList<>();
         for (Subject subject : subjects.values()) {

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** This class reads Podman's containers with the command {@code podman}, because Podman has no daemon. */
+/** Reads Podman's containers with the command {@code podman}, because Podman has no daemon. */
 final class PodmanSource implements ContainerSource {
-    /** Podman has the network onlink in one of these files. Without that network, this class never runs Podman. */
+    /** One of these files defines Podman's network onlink. Without that network, this class never runs Podman. */
     private static final List<Path> NETWORKS =
             List.of(Path.of("/etc/containers/networks/onlink.json"), Path.of("/etc/cni/net.d/10-onlink.conflist"));
 
@@ -35,7 +35,7 @@ final class PodmanSource implements ContainerSource {
             "pause",
             "unpause");
 
-    /** A pass waits this long for the list, and for a single container. */
+    /** A pass waits this long for Podman's list of containers, and for the answer about a single container. */
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     /** If one question about all containers takes longer than this, the pass asks about each container alone. */
@@ -77,7 +77,7 @@ final class PodmanSource implements ContainerSource {
         List<String> busy = answers.unanswered(Duration.ZERO);
         Set<String> ids = new TreeSet<>(listed);
         if (busy.contains(LastAnswers.LIST)) {
-            // "podman ps" waits for the lock of each container.
+            // "podman ps" is blocked by a locked container, so take the IDs from the conmon processes.
             ids.addAll(monitored());
         }
         answers.keepOnly(ids);
@@ -88,7 +88,7 @@ final class PodmanSource implements ContainerSource {
             free.forEach(id -> answers.put(id, found.getOrDefault(id, List.of())));
             alone.removeAll(free);
         } catch (NoAnswerException e) {
-            // The single questions show which container is busy.
+            // The loop below asks about each container alone, which shows which container is busy.
         }
         for (String id : alone) {
             answers.ask(id, PATIENCE, () -> inspect(List.of(id), DEADLINE).getOrDefault(id, List.of()));
@@ -136,7 +136,10 @@ final class PodmanSource implements ContainerSource {
         return containers;
     }
 
-    /** A container that is removed meanwhile fails {@code inspect}, which still prints the others. */
+    /**
+     * Runs Podman, and returns the JSON list that it prints. Ignores the exit status, because {@code inspect} fails for
+     * a container that was just removed, but still prints the others.
+     */
     private static List<Tree> json(List<String> command, Duration deadline) throws IOException {
         Tree json = Tree.parse(Programs.output(command, deadline));
         if (!(json.value() instanceof List<?>)) {
@@ -162,7 +165,10 @@ final class PodmanSource implements ContainerSource {
         }
     }
 
-    /** Podman reports each health check, also if its result is the same. {@code health} has the last results. */
+    /**
+     * Returns false for an event that only repeats a container's last health result; Podman reports every check. The
+     * method keeps those results in {@code health}, by container ID.
+     */
     static boolean isNews(Tree event, Map<String, String> health) {
         if (!event.text("Status").equals("health_status")) {
             health.remove(event.text("ID"));

@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * This class notices that Podman begins to stop a container. Podman has no event for that, but it writes the state
- * "stopping" into its database before it sends the signal.
+ * Notices that Podman begins to stop a container. Podman has no event for that, but it writes the state "stopping" into
+ * its database before it sends the signal.
  *
  * <p>Each health check writes to that database too, and asking Podman takes two processes. So this class first looks
  * for that state in the bytes of the file. The result only triggers a pass, which then asks Podman.
  */
 final class PodmanStops {
-    /** Both kinds of database store a container's state as JSON. The number is libpod's ContainerStateStopping. */
+    /** Marks a stopping container in the JSON that SQLite and BoltDB store. 8 is libpod's ContainerStateStopping. */
     private static final String STOPPING = "{\"state\":8,";
 
-    /** A larger database is not searched, so each write to it triggers a pass. */
+    /** A Podman database with more bytes than this is not searched, so each write to it triggers a pass. */
     private static final int MAX_BYTES = 16 << 20;
 
     private List<String> seen = List.of();
@@ -28,7 +28,7 @@ final class PodmanStops {
         return List.of(storage.resolve("db.sql"), storage.resolve("libpod/bolt_state.db"));
     }
 
-    /** Returns whether the database has other stopping containers than at the last call. For one thread. */
+    /** Returns whether the database shows a stopping container that the last call did not see. Not thread-safe. */
     boolean hasNews(Path database) {
         try {
             if (Files.size(database) > MAX_BYTES) {
@@ -37,7 +37,7 @@ final class PodmanStops {
             String bytes = Files.readString(database, StandardCharsets.ISO_8859_1);
             List<String> now = new ArrayList<>();
             for (int at = bytes.indexOf(STOPPING); at >= 0; at = bytes.indexOf(STOPPING, at + 1)) {
-                // The start of the record has the container's directories and its start time.
+                // The start of the record identifies the container: it has its directories and its start time.
                 now.add(bytes.substring(at, Math.min(bytes.length(), at + 512)));
             }
             boolean news = !seen.containsAll(now);

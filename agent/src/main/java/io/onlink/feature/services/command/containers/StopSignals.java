@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * This class remembers the signals that Docker has sent to each running container. A container that is stopping looks
- * like any other one in Docker's state, so only the event {@code kill} tells of its stop signal. Any thread.
+ * Remembers the signals that Docker has sent to each running container. Docker's state does not show that a container
+ * is stopping, so only the event {@code kill} tells of its stop signal. Any thread may use this class.
  */
 final class StopSignals {
-    /** These are the signals from 1 on, as signal(7) numbers them for x86 and ARM. */
+    /** The names of the signals, in the order of their numbers from 1, as signal(7) has them for x86 and ARM. */
     private static final List<String> NAMES =
             List.of(("HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM"
                             + " TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS")
@@ -26,7 +26,7 @@ final class StopSignals {
 
     private final Map<String, Set<String>> byContainer = new HashMap<>();
 
-    /** Takes one of Docker's events. */
+    /** Records the signal of a Docker {@code kill} event. Forgets a container's signals when it starts or dies. */
     synchronized void follow(Tree event) {
         String id = event.text("Actor", "ID");
         if (event.text("Action").equals("kill")) {

@@ -1,6 +1,6 @@
 /**
- * This package is {@code onlink-containers}: the process of root that turns the containers of Docker and Podman into
- * names for dnsmasq and instances for the agent.
+ * Implements {@code onlink-containers}, a process that runs as root. It turns the containers of Docker and Podman into
+ * names for dnsmasq and service instances for the agent.
  */
 @NullMarked
 package io.onlink.feature.services.command.containers;
