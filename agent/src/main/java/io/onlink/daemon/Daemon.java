@@ -76,7 +76,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This class implements {@code onlink agent}: {@link #run} creates the parts of an agent and connects them. */
+/** Implements {@code onlink agent}: {@link #run} creates the parts of an agent and connects them. */
 public final class Daemon {
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
@@ -85,7 +85,7 @@ public final class Daemon {
     private final Platform platform;
     private final List<Extension> features;
 
-    /** This field is true if the user has run {@code onlink renumber}, so the agent must choose a new subnet. */
+    /** True if the user has run {@code onlink renumber}, so the agent must choose a new subnet. */
     private final boolean renumber;
 
     private final Resources resources = new Resources();
@@ -100,12 +100,12 @@ public final class Daemon {
     private final RunControl control;
 
     /**
-     * This field has the host's detected public address. It is kept in memory when the agent restarts within its
-     * process, because the disk may be unable to store it.
+     * This host's detected public address. It is kept in memory when the agent restarts within its process, because the
+     * disk may be unable to store it.
      */
     private final AtomicReference<@Nullable Ipv4> foundAddress = new AtomicReference<>();
 
-    /** This record bundles the objects that all phases of the agent's startup share. */
+    /** Holds the objects that all phases of the agent's startup share. */
     public record Shared(
             Resources resources,
             Subsystems subsystems,
@@ -116,15 +116,12 @@ public final class Daemon {
             AtomicReference<@Nullable Ipv4> foundAddress) {}
 
     /**
-     * This record has the objects that exist once this host's tunnel is up, before the host joins the mesh.
-     * {@code isNew} is true if no earlier run of the agent has left cached peers or routes.
+     * Holds the objects that exist once this host's tunnel is up, before the host joins the mesh. {@code isNew} is true
+     * if no earlier run of the agent has left cached peers or routes.
      */
     private record Prepared(Node node, Carriers carriers, TrafficMetrics traffic, boolean isNew) {}
 
-    /**
-     * This record has the objects that exist once this host has joined the mesh: the loop that reconciles the routes
-     * ({@code agent}), the gossip protocol ({@code membership}), and the cache of peers.
-     */
+    /** Holds the objects that exist once this host has joined the mesh: the loop, gossip, and the cache of peers. */
     record Joined(Agent agent, Membership membership, PeerCacheFile peerCache) {}
 
     public Daemon(Config config, Version version, Platform platform, List<Extension> features, boolean renumber) {
@@ -233,7 +230,7 @@ public final class Daemon {
         }
     }
 
-    /** Prepares this host for joining the mesh: creates the tunnel, and the packet filter for tunnel traffic. */
+    /** Prepares this host for joining the mesh: lets the features add their parts, and creates the tunnel. */
     private Prepared prepareHost(Startup startup, AgentParts parts) throws ExitException, KernelException, IOException {
         List<Prefix> subnets = startup.links().subnets();
         control.addresses(startup.links().nodeIp(), subnets);
@@ -277,10 +274,7 @@ public final class Daemon {
         return all;
     }
 
-    /**
-     * Joins the mesh: feeds gossip events and kernel notifications into the loop that reconciles the routes, and starts
-     * the components that run beside that loop, such as key rotation, DNS and status reports.
-     */
+    /** Joins the mesh: connects gossip and the kernel's notifications to the loop, and starts the subsystems. */
     private Joined join(Startup startup, Prepared host, AgentParts parts, EventRouter router)
             throws KernelException, MembershipException {
         StateDirectory disk = startup.memory().directory();
@@ -353,10 +347,7 @@ public final class Daemon {
         }
     }
 
-    /**
-     * Returns a callback that passes the report of each route reconciliation to the metrics, the event history and the
-     * subsystems (the agent's features).
-     */
+    /** Returns a callback that gives the report of each pass to the metrics, the history and the subsystems. */
     private Consumer<PassReport> observers(
             Startup startup,
             Prepared host,
@@ -401,10 +392,7 @@ public final class Daemon {
         });
     }
 
-    /**
-     * Returns a callback that checks this host's underlay address (node IP) after each route reconciliation, and ends
-     * this run of the agent if that address has changed.
-     */
+    /** Returns a callback that checks the node IP after each pass, and ends this run if the address has changed. */
     private Consumer<PassReport> watchNodeIp(Startup startup, boolean newHost, GossipIo timer) {
         NodeIpWatch watch = new NodeIpWatch(
                 (dump, heard) -> startup.host().otherNodeIp(dump, startup.links(), heard),

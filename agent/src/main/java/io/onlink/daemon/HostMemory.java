@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides which of the things that earlier runs have stored still hold for this one. */
+/** Reads and updates the facts that earlier runs have stored about this host, and decides which still apply. */
 final class HostMemory {
     private static final Logger LOG = LoggerFactory.getLogger(HostMemory.class);
 
@@ -47,42 +47,45 @@ final class HostMemory {
         return facts;
     }
 
-    /** Whether the state directory was written on this machine, and is no copy from another one. */
+    /** Returns whether the state directory was written on this machine, and was not copied from another machine. */
     boolean isSameMachine(Ipv4 nodeIp) {
         List<String> machine = FactsFile.machine(machineId, nodeIp);
         return !machine.isEmpty() && facts.get(Fact.MACHINE).equals(machine);
     }
 
-    /** Whether {@code onlink join} has added seeds for this run. */
+    /** Returns whether {@code onlink join} has added seeds for this run. */
     boolean isInvited() {
         return !invited.isEmpty();
     }
 
-    /** Whether this is the first start since {@code onlink init} has made this key. */
+    /** Returns whether this is the first start since {@code onlink init} has created one of {@code keys}. */
     boolean startsNewMesh(Keyring keys) {
         return keys.keys().stream().map(MeshKey::fingerprint).anyMatch(facts.get(Fact.NEW_KEY)::contains);
     }
 
-    /** The seeds of the settings, and those that {@code onlink join} has added. */
+    /** Returns the configured seeds, and the seeds that {@code onlink join} has added. */
     List<Seed> seeds() {
         return Stream.concat(config.seeds().stream(), invited.stream())
                 .distinct()
                 .toList();
     }
 
-    /** All checks have passed, and the agent has claimed its subnets. */
+    /** Records this machine's identity and node key after a successful start, which has claimed the subnets. */
     void started(Ipv4 nodeIp, NodeKey key) {
         facts.keep(Fact.MACHINE, FactsFile.machine(machineId, nodeIp));
         facts.keep(Fact.NEW_KEY, List.of());
         NodeKeyFile.settle(disk, config.nodeName(), key);
     }
 
-    /** This host leaves the mesh. The addresses of its members stay in the file {@code places}. */
+    /** Records which mesh this host leaves. The addresses of its members stay in the file {@code places}. */
     void leave(Keyring keys) {
         facts.keep(Fact.LEFT, meshes(keys));
     }
 
-    /** After a leave, other seeds or keys mean another mesh. The members of the former one must not be contacted then. */
+    /**
+     * Deletes the stored addresses of members if this host has left their mesh, and starts with other seeds or keys. It
+     * then joins another mesh, and must not contact the former one.
+     */
     void returnWith(Keyring keys) {
         List<String> left = facts.get(Fact.LEFT);
         if (!left.isEmpty() && Collections.disjoint(left, meshes(keys))) {
@@ -95,7 +98,7 @@ final class HostMemory {
         facts.keep(Fact.LEFT, List.of());
     }
 
-    /** The seeds together with each of the keys. */
+    /** Returns the values that identify this mesh: for each mesh key, a hash of that key and the configured seeds. */
     private List<String> meshes(Keyring keys) {
         List<String> seeds =
                 config.seeds().stream().map(Seed::toString).sorted().toList();

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This class carries out {@code onlink leave}, which takes this host out of the mesh. Each method returns the command's
- * HTTP response, with the status 202 if a route, link or other kernel object of Onlink could not be deleted.
+ * Carries out {@code onlink leave}, which takes this host out of the mesh. Each method returns the command's HTTP
+ * response, with the status 202 if a route, link or other kernel object of Onlink could not be deleted.
  */
 final class Leaving {
     /**

@@ -40,12 +40,12 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * One node of the mesh: connects its state files, gossip, the loop and the kernel.
+ * Connects the state files, gossip, the loop and the kernel of one node of the mesh.
  *
  * <p>The daemon and the simulation create it in the same way. They pass different sockets, kernels, disks and clocks.
  *
- * <p>The simulation also runs {@code Paths}, {@code SignOfLife} and the key exchange. It has models in place of their threads and
- * sockets.
+ * <p>The simulation also runs {@code Paths}, {@code SignOfLife} and the key exchange. It has models in place of their
+ * threads and sockets.
  */
 public final class Node {
 
@@ -58,9 +58,9 @@ public final class Node {
     private final Reconciler reconciler;
 
     /**
-     * A node that has not joined yet. Counts this run in the state file.
+     * Creates a node that has not joined yet, and counts this run in the state file.
      *
-     * @param protections IPsec and the packet guard, in this order, if this node has them
+     * @param protections what must cover a peer before its route exists, in the order of {@code Subsystems.Stage}
      * @param cachedPeers the peers of the previous run
      * @param random unpredictable in production, seeded in the simulation
      */
@@ -116,12 +116,12 @@ public final class Node {
                 .orElse(first);
     }
 
-    /** Completes the first advertisement, so that a restart does not withdraw its offers for a moment. */
+    /** Adds this host's links and offers to the first advertisement, so that a restart does not withdraw them. */
     void observe(Dump dump, UnaryOperator<Attachment> offers) {
         self = self.attached(offers.apply(settings.attachment(dump)));
     }
 
-    /** The first advertisement of this run. */
+    /** Returns the first advertisement of this run. */
     public Advertisement self() {
         return self;
     }
@@ -130,18 +130,17 @@ public final class Node {
         return reconciler;
     }
 
-    /** Settings for the gossip sockets. */
     public GossipSettings gossipSettings() {
         return new GossipSettings(
                 settings.bind(), settings.gossipPort(), settings.seeds(), self, settings.keyring(), cachedPeers, keys);
     }
 
-    /** Gossip on these sockets. It joins when it is started. */
+    /** Creates this node's gossip on the sockets {@code io}. The node joins the mesh when the driver is started. */
     public GossipDriver gossip(GossipIo io, RejoinStore rejoinStore, Membership.Listener listener) {
         return new GossipDriver(gossipSettings(), io, NatMappings::new, rejoinStore, listener, random);
     }
 
-    /** Connects the questions to silent hosts with gossip, before gossip starts. */
+    /** Creates the sender of liveness probes, and lets gossip tell it of suspects. Call it before gossip starts. */
     public static SignOfLife signOfLife(GossipIo io, GossipDriver gossip, TunnelQuestions tunnel) {
         SignOfLife hosts = new SignOfLife(io, gossip.hearing(), tunnel);
         gossip.onSuspects(hosts);
@@ -160,7 +159,7 @@ public final class Node {
                 advert -> state.keep(advert.generation(), advert.seniority(), advert.subnets()));
     }
 
-    /** The loop. */
+    /** Creates this node's loop. */
     public Agent agent(AgentContext context) {
         return new Agent(settings, self, context, random);
     }

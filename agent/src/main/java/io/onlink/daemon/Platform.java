@@ -15,7 +15,7 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The parts of an agent that touch the host. The agents that prepare the class archive replace them. */
+/** Has the steps of an agent's start that touch the host. {@code CdsWarmup} overrides them to change nothing. */
 public interface Platform {
     Platform HOST = new Platform() {};
 
@@ -24,7 +24,7 @@ public interface Platform {
         return NamespaceLock.take();
     }
 
-    /** Ends a first start that would cut off the IPIP peers of another program. */
+    /** Aborts the agent's first start on this host if it would cut off the IPIP peers of another program. */
     default void checkFirstStart(Config config, Kernel kernel, LinuxKernel linux)
             throws ExitException, KernelException {
         Optional<String> harm = Coexistence.firstStart(config, kernel.dump(), linux);
@@ -33,7 +33,7 @@ public interface Platform {
         }
     }
 
-    /** The kernel that makes all changes. */
+    /** Returns the {@link Kernel} through which the agent makes all changes. */
     default Kernel kernel(LinuxKernel linux, OriginalState original) {
         return new RecordingKernel(linux, linux, original);
     }

@@ -29,24 +29,27 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the commands and signals that end a run of the agent, and knows why the run ends. Any thread. */
+/** Takes the commands and signals that end a run of the agent, and knows why the run ends. It is thread-safe. */
 public final class RunControl implements ControlApi.Agent {
     /** How long SIGTERM waits for the agent to end. */
     private static final int STOP_SECONDS = 10;
 
-    /** The service manager creates this entry of the run directory before it stops the agent, if the whole host shuts down. */
+    /**
+     * The name of a marker in the run directory. The service manager creates it before it stops the agent, if the whole
+     * host shuts down.
+     */
     private static final String SHUTDOWN = "shutdown";
 
-    /** Gossip repeats the last advertisement in five rounds within this time. */
+    /** At a shutdown, the agent waits this long, so that gossip repeats the last advertisement in five rounds. */
     private static final Duration LAST_ROUNDS = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(RunControl.class);
 
-    /** Why a run ends. Of two reasons, the later one in this list counts. */
+    /** Says why a run ends. If there are two reasons, the later one in this list counts. */
     enum End {
         /** A signal or a leave ends the process. */
         STOP,
-        /** The service manager has to start the agent again. */
+        /** The node IP has changed, so the process exits, and the service manager starts the agent again. */
         NEW_NODE_IP,
         /** The next run starts in this process. */
         RESTART,
@@ -69,7 +72,7 @@ public final class RunControl implements ControlApi.Agent {
     private End end = End.STOP;
     private volatile Ipv4 nodeIp = Ipv4.ANY;
 
-    /** None as long as the agent looks for one. */
+    /** This host's subnets. The list is empty while the agent is still choosing a subnet. */
     private volatile List<Prefix> subnets = List.of();
 
     private volatile boolean joined;
@@ -80,7 +83,7 @@ public final class RunControl implements ControlApi.Agent {
         this.events = events;
     }
 
-    /** Listens for signals. Returns false if a signal came while the previous run ended. */
+    /** Starts to listen for signals. Returns false if a signal has already begun the JVM's shutdown. */
     boolean open() {
         try {
             Runtime.getRuntime().addShutdownHook(hook);
@@ -90,7 +93,7 @@ public final class RunControl implements ControlApi.Agent {
         }
     }
 
-    /** The run has ended. The hook would keep all its objects in memory during the next runs. */
+    /** Marks the run as ended, and removes the shutdown hook, which would keep the run's objects in memory. */
     void close() {
         ended.countDown();
         try {
@@ -105,21 +108,24 @@ public final class RunControl implements ControlApi.Agent {
         subnets = own;
     }
 
-    /** The loop runs from now on. */
+    /** Notes that this host has joined the mesh, so that a signal must stop the loop and wait for it. */
     void joined() {
         joined = true;
     }
 
-    /** Ends this run after the pass. */
+    /** Asks the loop to end this run after the current pass. */
     synchronized void end(End reason) {
         end = reason.compareTo(end) > 0 ? reason : end;
         events.stop();
     }
 
-    /** See {@code NodeIpWatch.movesAtOnce}. */
+    /**
+     * Ends this run because the node IP has become {@code now}. If {@code atOnce}, the host is new and has no traffic
+     * to lose, so the agent restarts within its process. Otherwise the service manager restarts it.
+     */
     void nodeIpChanged(Startup startup, Ipv4 now, boolean atOnce) {
         if (atOnce) {
-            // Otherwise a later run would return to the present link.
+            // Forget the links that have had the node IP, or a later run would return to the present link.
             startup.memory().facts().keep(FactsFile.Fact.CARD, List.of());
             startup.followSeed(now, () -> end(End.RESTART));
         } else {
@@ -140,13 +146,16 @@ public final class RunControl implements ControlApi.Agent {
         end(End.RELOAD);
     }
 
-    /** Answers {@code onlink leave}. The exit status is 0 even if something is left: after a failure systemd would start the agent again. */
+    /**
+     * Sends {@code answer} to the waiting {@code onlink leave}. Returns the exit status 0 even if the leave could not
+     * remove everything, because systemd would restart an agent that fails.
+     */
     int left(Response answer) {
         leaveResponse.complete(answer);
         return 0;
     }
 
-    /** Ends without removing routes, so that traffic goes on. Returns the exit status. */
+    /** Finishes a stopped run without removing routes, so that traffic goes on. Returns the exit status. */
     int stopped(Daemon.Joined mesh, Subsystems subsystems, NodeStateFile state) throws InterruptedException {
         End reason = reason();
         if (reason == End.RENUMBER) {
@@ -171,7 +180,10 @@ public final class RunControl implements ControlApi.Agent {
         return reason == End.NEW_NODE_IP ? ExitException.UNAVAILABLE : 0;
     }
 
-    /** The kernel answers until the power is off, so peers would keep this host as the gateway after its services have ended. */
+    /**
+     * Withdraws this host's offers when the whole host shuts down. Its kernel answers liveness probes until the power
+     * is off, so peers would otherwise keep it as their gateway after its services have ended.
+     */
     private static void handOver(Agent agent, Subsystems subsystems) throws InterruptedException {
         boolean changed = agent.say((offered, view, late) -> {
             Attachment rest = offered;
@@ -185,7 +197,7 @@ public final class RunControl implements ControlApi.Agent {
         }
     }
 
-    /** Answers {@code onlink leave}, also if it comes later, when the agent stops for another reason. */
+    /** Refuses a waiting or later {@code onlink leave}, because the agent is stopping for another reason. */
     void refuseLeave() {
         leaveResponse.complete(
                 Response.text(
@@ -209,7 +221,7 @@ public final class RunControl implements ControlApi.Agent {
         return leaveResponse;
     }
 
-    /** Refused as long as this host gets the traffic of its subnet. */
+    /** Handles {@code onlink renumber}. The host keeps its subnet as long as it gets that subnet's traffic. */
     @Override
     public CompletionStage<Response> requestRenumber(NodeStatus status) {
         String subnet = Prefix.joined(subnets);
@@ -234,7 +246,10 @@ public final class RunControl implements ControlApi.Agent {
         return leaveResponse;
     }
 
-    /** On SIGTERM and SIGINT, stops the loop and waits until everything is closed. Before the loop runs, it waits for nothing. */
+    /**
+     * On SIGTERM and SIGINT, stops the loop and waits until everything is closed. Returns at once if the loop has not
+     * started yet.
+     */
     private void stopOnSignal() {
         if (joined) {
             events.stop();

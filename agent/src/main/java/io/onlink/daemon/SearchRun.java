@@ -24,14 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This record chooses this host's subnet if {@code subnet: auto} is set. The host takes part in gossip without a subnet
- * until the other hosts agree to its choice. That temporary membership then ends, and the agent starts as if the chosen
- * subnet were configured.
+ * Chooses this host's subnet if {@code subnet: auto} is set. The host takes part in gossip without a subnet until the
+ * other hosts agree to its choice. That temporary membership then ends, and the agent starts as if the chosen subnet
+ * were configured.
  */
 record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRouter router, Starter starter) {
     private static final Logger LOG = LoggerFactory.getLogger(SearchRun.class);
 
-    /** A starter starts one run of gossip, with the features that use it. */
+    /** Starts one run of gossip, and the subsystems that use it. */
     interface Starter {
         void start(GossipSockets sockets, GossipDriver driver) throws KernelException, MembershipException;
     }
@@ -94,8 +94,8 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
     }
 
     /**
-     * Restarts the agent if its underlay address (node IP) was detected from the route to a seed host, and that route
-     * now has another source address. Returns whether the agent restarts.
+     * Restarts the agent if its node IP was detected from the route to a seed, and that route now has another source
+     * address. Returns whether the agent restarts.
      */
     private boolean followsSeed() throws KernelException {
         Optional<Ipv4> other = loaded.host().otherNodeIp(loaded.kernel().dump(), loaded.links(), false);

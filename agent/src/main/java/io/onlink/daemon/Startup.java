@@ -67,7 +67,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * This record has everything that the agent has read and checked before it joins the mesh.
+ * Holds everything that the agent has read and checked before it joins the mesh.
  *
  * @param links the tunnel's settings. With {@code subnet: auto}, they have a provisional subnet until one is chosen
  * @param kernel the interface through which the agent makes all changes to the kernel
@@ -93,8 +93,8 @@ public record Startup(
         Encryption.Support encryption,
         UnreachablePrefixes unreachable) {
     /**
-     * Reads the key files and state files, and detects this host's underlay address (node IP). If this method fails, it
-     * has added no routes, except routes of type "unreachable" for peer subnets that an earlier run has stored.
+     * Reads the key files and state files, and detects the node IP. If this method fails, it has added no routes,
+     * except routes of type "unreachable" for peer subnets that an earlier run has stored.
      */
     static Startup load(Config config, Platform platform, Daemon.Shared shared)
             throws ExitException, KernelException, MembershipException {
@@ -111,8 +111,7 @@ public record Startup(
         HostSetup host = new HostSetup(config, kernel, linux, original);
 
         // The mesh keys are read first, because they show whether the member addresses that an earlier run has stored
-        // belong to the current mesh. This host's underlay address (node IP) is then detected from the route to one of
-        // those addresses.
+        // belong to the current mesh. The node IP is then detected from the route to one of those addresses.
         ListFile<String> fingerprints = ListFile.fingerprints(disk);
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
         KeyReloader keys = shared.subsystems().add(keys(config, disk, proofs, shared));
@@ -134,9 +133,8 @@ public record Startup(
         HostRegister register = new HostRegister(
                 ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(shared.history()));
 
-        // The next statements determine this host's subnets. They run after its grant (signed permission to use
-        // prefixes) has been read, because the grant limits the choice. All later steps depend on these subnets or on
-        // the underlay address.
+        // This host's subnets are determined after its grant has been read, because the grant limits the choice. All
+        // later steps depend on these subnets or on the node IP.
 
         NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
         AutoSubnet auto = null;
@@ -278,8 +276,8 @@ public record Startup(
     }
 
     /**
-     * Restarts the agent, so that {@code source} becomes its underlay address (node IP). {@code source} is the source
-     * address of a new route to a seed host, which appeared after the agent had started.
+     * Restarts the agent, so that {@code source} becomes its node IP. {@code source} is the source address of a route
+     * to a seed that has appeared since the agent's start.
      */
     void followSeed(Ipv4 source, Runnable restart) {
         LoggerFactory.getLogger(Startup.class)
@@ -291,9 +289,9 @@ public record Startup(
     }
 
     /**
-     * Keeps Onlink's routes of type "unreachable" from covering the addresses of the seed hosts. The seed whose route
-     * was used to detect this host's underlay address is protected even before gossip has resolved the seed's name,
-     * because the agent's next start would fail without a route to that seed.
+     * Keeps Onlink's routes of type "unreachable" from covering the addresses of the seeds. The seed whose route was
+     * used to detect the node IP is protected even before gossip has resolved the seed's name, because the agent's next
+     * start would fail without a route to that seed.
      */
     void keepSeedsReachable(Supplier<Set<Ipv4>> resolved) {
         unreachable.resolvedSeeds(() -> Stream.concat(host.detectedBy().stream(), resolved.get().stream())
@@ -319,10 +317,7 @@ public record Startup(
                 config.overlay(), config.minPrefixLength(), grants.authority(), Lans.accepting(config.acceptLans()));
     }
 
-    /**
-     * Creates the object that wires together this agent's gossip, route updates and kernel access. The agent advertises
-     * {@code subnets}, which is empty while this host is still choosing a subnet.
-     */
+    /** Creates the {@link Node} that advertises {@code subnets}. The list is empty while this host chooses a subnet. */
     Node node(String version, List<Prefix> subnets, Kernel through, Carriers carriers, List<Protection> protections) {
         NodeSettings settings = new NodeSettings(
                 new NodeName(config.nodeName()),

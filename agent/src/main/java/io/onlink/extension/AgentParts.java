@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Each feature of a running agent can use these parts.
+ * Holds the parts of a running agent that every feature may use.
  *
  * @param restart ends this run of the agent, and begins the next one in the same process
  * @param alive takes the name of a thread that has shown progress. {@code /livez} fails if such reports stop

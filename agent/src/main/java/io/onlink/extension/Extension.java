@@ -29,7 +29,7 @@ public interface Extension {
         return List.of();
     }
 
-    /** Returns the addresses of a name that is no host's, for the commands {@code ip} and {@code explain}. */
+    /** Resolves a name that belongs to no host, such as a service's, for {@code onlink ip} and {@code explain}. */
     default List<Ip> lookUp(AgentClient agent, String name) {
         return List.of();
     }
@@ -42,18 +42,18 @@ public interface Extension {
         return List.of();
     }
 
-    /** Waits for the files that the agent's start needs. */
+    /** Blocks until the files exist that the feature needs before the agent can start. */
     default void awaitStart(Config config) throws InterruptedException {}
 
-    /** Adds the parts that must run while the host may have no subnet yet. */
+    /** Adds the feature's subsystems that must already run while this host may have no subnet. */
     default void open(AgentParts agent) throws ExitException, KernelException {}
 
-    /** Adds the parts that need this host's subnets. The tunnel does not exist yet. */
+    /** Adds the feature's subsystems that need this host's subnets. The tunnel does not exist yet. */
     default void prepare(AgentParts agent, HostParts host) throws ExitException, KernelException, IOException {}
 
-    /** Adds the parts that need this host's advertisement. Gossip has not started yet. */
+    /** Adds the feature's subsystems that need this host's advertisement. Gossip has not started yet. */
     default void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {}
 
-    /** Prepares one run of gossip just before it starts. A host that chooses its subnet has two such runs. */
+    /** Connects the feature to gossip just before gossip starts. A host that chooses its subnet starts it twice. */
     default void connect(AgentParts agent, GossipSockets sockets, GossipDriver gossip) {}
 }

@@ -12,7 +12,7 @@ import io.onlink.linux.model.Kernel;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 
 /**
- * Each feature can use these parts once the host has its subnets.
+ * Holds the kernel access, state files and keys that every feature may use once this host has its subnets.
  *
  * @param linux reads the kernel
  * @param kernel makes the changes to the kernel that {@code onlink cleanup} must undo

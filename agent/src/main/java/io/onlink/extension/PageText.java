@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The pages of the core and of the features share these layouts and answers. */
+/** Has the text layouts and error responses that the HTTP pages of the core and of the features share. */
 public final class PageText {
     private PageText() {}
 
@@ -23,7 +23,7 @@ public final class PageText {
                 .collect(Collectors.joining());
     }
 
-    /** Columns of equal width, two blanks apart. */
+    /** Formats the rows as aligned columns, with at least two spaces between the columns. */
     public static String table(List<List<String>> rows) {
         int[] widths = IntStream.range(0, rows.get(0).size() - 1)
                 .map(column -> 2
@@ -50,7 +50,7 @@ public final class PageText {
                 : "several names begin that way; give one of " + Problem.some(names);
     }
 
-    /** The answer to a command that names an unknown peer. */
+    /** Returns the error response for a {@code word} that names no peer, several hosts, or this host itself. */
     public static Response noPeer(NodeStatus status, String word) {
         List<NodeName> called = status.called(word);
         if (called.size() > 1) {
@@ -69,7 +69,7 @@ public final class PageText {
                                 : similar));
     }
 
-    /** A line for each fact, and for each element of a list. */
+    /** Formats the facts as aligned lines of name and value. A list gets one line for each element. */
     public static String facts(Map<String, Object> facts) {
         return aligned(facts.entrySet().stream()
                 .flatMap(fact -> (fact.getValue() instanceof List<?> list ? list : List.of(fact.getValue()))

@@ -22,12 +22,12 @@ import java.util.Set;
  * each pass. The {@link Extension} of its feature creates it, and connects it to other subsystems.
  */
 public interface Subsystem extends Source, AutoCloseable {
-    /** Returns the attachment with this subsystem's offers. The loop calls this in each pass, so it must not wait. */
+    /** Adds this subsystem's offers to what this host advertises. Each pass calls this, so it must not block. */
     default Attachment offer(Attachment attachment) {
         return attachment;
     }
 
-    /** Takes this run's first advertisement, before the agent asks for the offers once more and publishes it. */
+    /** Receives this run's first advertisement. The agent then calls {@link #offer} again, and publishes it. */
     default void begin(Advertisement first) {}
 
     /** Returns whether a restart of the agent would interrupt work that other hosts wait for. Any thread may ask. */
@@ -38,36 +38,45 @@ public interface Subsystem extends Source, AutoCloseable {
     /** Adds to the facts that {@code onlink explain} prints about a route. */
     default void explain(PeerStatus peer, PeerStatus.Route route, Map<String, Object> facts) {}
 
-    /** Withdraws offers, because the whole host shuts down. See {@code Agent.LastWord}. */
+    /**
+     * Returns {@code offered} without the offers that end because the whole host shuts down. {@code late} names the
+     * gateways that have not answered a liveness probe in time.
+     */
     default Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
         return offered;
     }
 
-    /** Stops what must not outlast the routes, because this host leaves the mesh. */
+    /** Is called when this host leaves the mesh, before its routes are removed, to stop work that needs them. */
     default void beforeLeave() {}
 
-    /** Gossip runs, and the loop is about to. With {@code subnet: auto}, subsystems that exist by then get it twice. */
+    /**
+     * Starts this subsystem, after gossip and before the loop. A host that chooses its subnet starts gossip twice, so
+     * this method is called twice for the subsystems that exist before the choice.
+     */
     default void start(Messenger messenger, Membership membership) throws KernelException {}
 
-    /** On the loop's thread; never waits. */
+    /** Receives the report of each pass. It runs on the loop's thread, so it must not block. */
     default void afterPass(PassReport report) {}
 
-    /** The mesh keys have changed. Any thread. */
+    /** Receives the mesh keys after they have changed. Any thread may call this. */
     default void keysChanged(Keyring keys) {}
 
-    /** A mesh key was deleted, and gossip no longer accepts it. Any thread. */
+    /** Is called, on any thread, when a mesh key was deleted and gossip no longer accepts it. */
     default void keyDeleted() {}
 
-    /** Adds its facts and problems. Any thread; reads the kernel only if {@link NodeStatus.Builder#isThorough}. */
+    /**
+     * Adds this subsystem's facts and problems to the status. Any thread may call this. It may read the kernel only if
+     * {@link NodeStatus.Builder#isThorough} is true.
+     */
     default void describe(NodeStatus.Builder to) {}
 
     @Override
     default void measure(Readings to) throws KernelException {}
 
-    /** This host has left the mesh. {@code clean} means that all its routes are removed. */
+    /** Is called after this host has left the mesh. {@code clean} means that all its routes are removed. */
     default void leave(boolean clean) {}
 
-    /** What it has put into the kernel or on disk stays. */
+    /** Stops this subsystem. What it has written to the kernel or the disk stays there. */
     @Override
     default void close() throws IOException {}
 }

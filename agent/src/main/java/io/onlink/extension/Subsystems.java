@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The list of an agent's subsystems. It grows while the agent starts. One thread adds; any thread may read. */
+/** Lists an agent's subsystems. One thread adds them while the agent starts, and any thread may read the list. */
 public final class Subsystems {
     private final List<Subsystem> all = new CopyOnWriteArrayList<>();
     private final List<Object> parts = new CopyOnWriteArrayList<>();
@@ -32,14 +32,14 @@ public final class Subsystems {
         this.metrics = metrics;
     }
 
-    /** From now on the subsystem is part of status and metrics, and it is closed with the other resources. */
+    /** Adds a subsystem to the status, the metrics and the resources that close with the agent. Returns it. */
     public <T extends Subsystem> T add(T subsystem) {
         all.add(resources.add(subsystem));
         metrics.add(subsystem);
         return provide(subsystem);
     }
 
-    /** Lets later features {@link #find} a part that is no subsystem. Returns that part. */
+    /** Lets later features {@link #find} an object that is not a subsystem. Returns that object. */
     public <T> T provide(T part) {
         parts.add(part);
         return part;
@@ -60,7 +60,7 @@ public final class Subsystems {
         return find(type).orElseThrow();
     }
 
-    /** In the order in which they were added. */
+    /** Returns the subsystems in the order in which they were added. */
     public List<Subsystem> all() {
         return Collections.unmodifiableList(all);
     }

@@ -22,11 +22,11 @@ import io.onlink.feature.unreachable.UnreachableFeature;
 import io.onlink.feature.workload.WorkloadFeature;
 import java.util.List;
 
-/** This is the list of Onlink's features. The commands, the pages and the agent all follow it. */
+/** Lists Onlink's features. The command line, the HTTP pages and the agent all find the features here. */
 public final class Features {
     private Features() {}
 
-    /** Returns a new {@link Extension} of each feature. A feature comes after those whose parts it gets. */
+    /** Returns a new {@link Extension} of each feature. A feature comes after the features whose parts it uses. */
     public static List<Extension> all() {
         return List.of(
                 new UnreachableFeature(),

@@ -17,10 +17,11 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Protects the routes that the previous run has left in the kernel. A new run does not know all members yet, and even its first complete view can be
- * too small. So until {@code hold} after that view, it deletes only the routes whose claim it has seen itself.
+ * Protects the routes that the previous run has left in the kernel. A new run does not know all members yet, and even
+ * its first complete list of members can lack some. So until the time {@code hold} after that list, the run deletes
+ * only routes whose claim it has seen itself.
  *
- * <p>For the loop's thread; times are nanoseconds of a monotonic clock.
+ * <p>Only the loop's thread uses this class. Times are nanoseconds of a monotonic clock.
  */
 final class Adoption {
     private final Deadline end = new Deadline();
@@ -30,14 +31,14 @@ final class Adoption {
 
     private boolean active = true;
 
-    /** How many hosts the protected routes lead to, while the view is incomplete. */
+    /** The number of hosts that the protected routes lead to. It is updated until gossip knows all members. */
     private int hosts;
 
     boolean isActive() {
         return active;
     }
 
-    /** Sets the time that is left. */
+    /** Lets the protection of the old routes end after {@code delay}, in place of any other deadline. */
     void endAfter(Duration delay, long now) {
         if (active) {
             end.cancel();
@@ -45,7 +46,7 @@ final class Adoption {
         }
     }
 
-    /** Leaves at least this much time. */
+    /** Postpones the end of the protection if less than {@code least} is left. */
     void extend(Duration least, long now) {
         if (end.until(now) < least.toNanos()) {
             endAfter(least, now);
@@ -57,10 +58,11 @@ final class Adoption {
     }
 
     /**
-     * Ends the protection if its time is up, and returns whether it did.
+     * Ends the protection of the old routes if its time is up. Returns whether this call has ended it.
      *
-     * @param keyDeleted shortens the time, because a protected route may lead to a host that has only the deleted key
-     * @param mayEnd given the number of hosts that would lose their routes. If it says no, it is asked again later
+     * @param keyDeleted whether a mesh key was deleted. That shortens the time, because a protected route may lead to a
+     *     host that has only the deleted key
+     * @param mayEnd gets the number of hosts that would lose their routes. If it returns false, it is asked again later
      */
     boolean endIfDue(boolean keyDeleted, IntPredicate mayEnd, long now) {
         if (active && keyDeleted) {
@@ -78,7 +80,7 @@ final class Adoption {
         return true;
     }
 
-    /** The routes to these peers belong to this run, also those that they get while they are absent. */
+    /** Stops protecting the routes to these peers, including the routes that they get while they are absent. */
     void claim(Stream<Peer> peers) {
         if (active) {
             peers.forEach(peer -> {
@@ -92,7 +94,10 @@ final class Adoption {
         return active && !claimed.contains(dst);
     }
 
-    /** Leaves out the peers that claim a subnet whose protected route leads to another host. That host may not have been heard yet. */
+    /**
+     * Returns {@code view} without the peers that claim a subnet whose protected route leads to another host. Gossip
+     * may not have heard that other host yet.
+     */
     PeerView withoutConflicts(PeerView view, Dump dump) {
         if (!active) {
             return view;

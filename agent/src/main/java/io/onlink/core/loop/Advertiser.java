@@ -8,10 +8,7 @@ import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.linux.model.Dump;
 import java.util.List;
 
-/**
- * This class keeps the name, address and subnets that this host advertises through gossip up to date. It also tells new
- * hosts that choose a subnet automatically whether this host agrees to their choice.
- */
+/** Keeps this host's advertisement up to date, and tells {@link Newcomers} whether their subnets are free. */
 final class Advertiser {
     final LocalClaim claim;
 
@@ -29,7 +26,7 @@ final class Advertiser {
     }
 
     /**
-     * Updates the counters in this host's advertisement that decide which host wins a conflict over a name or subnet.
+     * Updates the generation and seniority of this host's advertisement, which decide conflicts over a name or subnet.
      * Then tells each new host that is choosing a subnet whether this host agrees or objects to the choice.
      *
      * @param adverts the advertisements of the other hosts

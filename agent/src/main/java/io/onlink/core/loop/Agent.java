@@ -31,16 +31,15 @@ import org.slf4j.LoggerFactory;
 public final class Agent {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
-    /** If the agent's loop wakes up more than this late, it assumes that the process was paused and missed gossip. */
+    /** If the loop wakes up more than this late, it assumes that the process was paused and has missed gossip. */
     private static final Duration PAUSED = Duration.ofSeconds(1);
 
     /** After a pause of the process, gossip needs this time to hear which members are alive. */
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
     /**
-     * With more than this many peers, gossip that changes nothing that a host advertises (such as its address or
-     * subnets) does not make the agent recompute its routes at once. Only the output of {@code onlink status} lags as a
-     * result.
+     * With more than this many peers, gossip that changes no advertisement does not cause a pass at once. Only the
+     * output of {@code onlink status} lags as a result.
      */
     static final int LARGE_MESH = 1000;
 
@@ -52,11 +51,11 @@ public final class Agent {
     private final RepairBackoff backoff = new RepairBackoff();
     private final Lag lag = new Lag();
 
-    /** The agent's loop wakes up for one of these reasons, which decides how soon it reconciles the routes. */
+    /** The loop wakes up for one of these reasons, which decides how soon it runs a pass. */
     private enum Wake {
-        /** A peer or the network path to a peer has changed, so the routes are reconciled at once. */
+        /** A peer or the path to a peer has changed, so a pass runs at once. */
         CHANGE,
-        /** Gossip in a large mesh has changed no host's advertisement, so the reconciliation of routes can wait. */
+        /** Gossip in a large mesh has changed no advertisement, so the pass can wait. */
         MINOR_NEWS,
         /** The kernel has reported a network change, so the agent may have to repair its links or routes. */
         KERNEL,
@@ -105,7 +104,7 @@ public final class Agent {
                 && settings.rules().refuse(advert).isEmpty();
     }
 
-    /** Runs the agent's main event loop until a stop or leave event. Returns true if this host is to leave the mesh. */
+    /** Runs the loop until a stop or leave event. Returns true if this host is to leave the mesh. */
     public boolean run() throws InterruptedException {
         pass(Trigger.STARTUP, false, OptionalLong.empty());
         while (true) {
@@ -124,13 +123,13 @@ public final class Agent {
         }
     }
 
-    /** A last word changes what this host offers, because the whole host shuts down. */
+    /** A last word is the final change of this host's advertisement, when the whole host shuts down. */
     public interface LastWord {
-        /** Returns the new offers. {@code late} has the gateways that have not answered a liveness probe in time. */
+        /** Returns what this host still offers. {@code late} names the gateways with an overdue liveness probe. */
         Attachment apply(Attachment offered, PeerView view, Set<NodeName> late);
     }
 
-    /** Advertises this host's last word, and returns whether it changes anything. Call it after {@link #run}. */
+    /** Advertises the {@link LastWord}, and returns whether the advertisement changed. Call it after {@link #run}. */
     public boolean say(LastWord word) {
         Attachment before = passes.advertiser.claim.now().attachment();
         Attachment after = word.apply(before, passes.view(), members.yielding());
@@ -139,8 +138,8 @@ public final class Agent {
     }
 
     /**
-     * Records how long the agent's loop took to react to a queued event, or to a timer that expired at {@code due}. The
-     * waiting time of kernel notifications does not count, because the loop may delay them on purpose.
+     * Records how long the loop took to react to a queued event, or to a timer that expired at {@code due}. The waiting
+     * time of kernel notifications does not count, because the loop may delay them on purpose.
      */
     private void measureLag(EventQueue.Batch batch, long due) {
         long now = context.clock().getAsLong();
@@ -152,7 +151,7 @@ public final class Agent {
      * Postpones the timeouts that remove routes, if the process was paused. A lost peer may have returned during the
      * pause, and the routes to it must not expire before this agent has read the peer's gossip.
      *
-     * @param due when the agent's loop should have woken up at the latest
+     * @param due when the loop should have woken up at the latest
      */
     void resumed(long due) {
         long now = context.clock().getAsLong();
@@ -164,12 +163,12 @@ public final class Agent {
         }
     }
 
-    /** Returns the recent delays with which the agent's loop has reacted to events. Any thread may read them. */
+    /** Returns the recent delays with which the loop has reacted to events. Any thread may read them. */
     public Lag lag() {
         return lag;
     }
 
-    /** Applies a batch of events to the list of peers, and reconciles the routes if that is needed. */
+    /** Applies a batch of events to the list of peers, and runs a pass if one is needed. */
     void handle(EventQueue.Batch batch) {
         long now = context.clock().getAsLong();
         switch (takeIn(batch, now)) {
@@ -228,8 +227,8 @@ public final class Agent {
     }
 
     /**
-     * Reconciles the routes if that is due. Otherwise only sends the liveness probes that are due. These probes go
-     * every two seconds to hosts whose agents no longer answer.
+     * Runs a pass if one is due. Otherwise only sends the liveness probes that are due, which go every two seconds to
+     * the hosts of silent agents.
      */
     private void passOnlyIfDue(Trigger trigger, EventQueue.Batch batch, long now) {
         if (untilPass(now) <= 0) {
@@ -261,8 +260,8 @@ public final class Agent {
     }
 
     /**
-     * Returns the nanoseconds from {@code now} until the agent's loop has timed work to do. {@code now} comes from a
-     * monotonic clock and may be negative.
+     * Returns the nanoseconds from {@code now} until the loop has timed work to do. {@code now} comes from a monotonic
+     * clock and may be negative.
      */
     long idle(long now) {
         return Math.min(Math.min(untilPass(now), passes.admission.untilDue(now)), untilQuestion(now));
@@ -272,14 +271,14 @@ public final class Agent {
         return members.untilDue(now).orElse(Long.MAX_VALUE);
     }
 
-    /** Returns the nanoseconds until the routes must be reconciled again, even if no event arrives. */
+    /** Returns the nanoseconds until the next pass is due, even if no event arrives. */
     private long untilPass(long now) {
         return Math.min(
                 Math.min(schedule.untilPass(now), passes.adoption.untilEnd(now)),
                 members.untilChange(now).orElse(Long.MAX_VALUE));
     }
 
-    /** Returns the nanoseconds by which to delay a reconciliation that only kernel notifications have triggered. */
+    /** Returns the nanoseconds by which to delay a pass that only kernel notifications have triggered. */
     long pause(long now) {
         return backoff.pause(now);
     }

@@ -32,7 +32,7 @@ public record AgentContext(
         Memory memory,
         Additions additions) {
     /**
-     * The memory is what outlasts a restart of the agent.
+     * Holds what the loop remembers of earlier runs, and the stores in which it saves that state for the next run.
      *
      * @param cachedPeers the peers of the previous run, to which this host routes until gossip hears another host
      * @param peerStore saves the peers for the next run
@@ -47,10 +47,10 @@ public record AgentContext(
             Consumer<Advertisement> claimStore) {}
 
     /**
-     * The additions are what the features contribute to each pass.
+     * Holds what the features contribute to each pass.
      *
      * @param paths gives a snapshot of the path probes' results, from which a pass chooses carriers and MTUs
-     * @param probes has the newest of those results at any time
+     * @param probes gives the newest results of the path probes at any time
      * @param offers completes the part of the advertisement that describes this host's links and offers
      * @param subnetAdvice tells the user what to do if another host owns this host's subnet
      */

@@ -18,9 +18,9 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This class logs what each reconciliation has changed in the kernel and among the peers, one line per change. */
+/** Logs what each pass has changed in the kernel and among the peers, one line per change. */
 final class ChangeLog {
-    /** At most this many kernel changes of one reconciliation get their own log line. The rest are only counted. */
+    /** At most this many kernel changes of one pass get their own log line. The rest are only counted. */
     private static final int MAX_LINES = 50;
 
     private static final Map<String, String> VERBS = Map.of("add", "added", "replace", "replaced", "delete", "removed");
@@ -30,10 +30,7 @@ final class ChangeLog {
     private final NodeName self;
     private final RejectionLog rejections = new RejectionLog();
 
-    /**
-     * This map has the name of each peer of the previous reconciliation, by node IP. It lets the log line for a deleted
-     * route name a peer that is no longer a member.
-     */
+    /** The peers' names by node IP in the previous pass, so that the log can name the peer of a deleted route. */
     private Map<Ipv4, NodeName> names = Map.of();
 
     ChangeLog(NodeName self) {
@@ -41,7 +38,7 @@ final class ChangeLog {
     }
 
     /**
-     * Logs the kernel changes that one reconciliation has made, and the advertisements of hosts that it has rejected.
+     * Logs the kernel changes that one pass has made, and the claims that it has refused.
      *
      * @return the rejections that were logged, each with the text of its log line
      */

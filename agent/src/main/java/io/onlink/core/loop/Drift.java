@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells the changes that repair the work of another program from all other changes. For the loop's thread. */
+/** Finds the changes of a pass that undo the work of another program. Only the loop's thread uses this class. */
 final class Drift {
     private final String tunnel;
 
-    // The state after the previous pass. The MTU is 0 before the first.
+    // These fields describe the end of the previous pass. The MTU is 0 before the first pass.
     private boolean wasGood;
     private int tunnelMtu;
     private Set<Prefix> conflicts = Set.of();
@@ -29,9 +29,12 @@ final class Drift {
         ways = report.result() == null ? List.of() : report.result().plan().peers();
     }
 
-    /** The repairs in a pass whose peers and hops have not changed. A route that replaces a conflicting one is no repair, nor is an MTU that follows the underlay's. */
+    /**
+     * Returns the changes that undid another program's work, in a pass whose peers and hops have not changed. Adding a
+     * route where a conflicting route was is no repair, nor is an MTU change that follows the underlay's MTU.
+     */
     List<Change> repairs(ReconcileResult result, Optional<Change.SetMtu> newMtu) {
-        // A way through shared NAT gets its link before any hop lists that way.
+        // The candidate ways must be unchanged too, because a way can get its link before any hop lists that way.
         if (!wasGood || result.applied().isEmpty() || !result.plan().peers().equals(ways)) {
             return List.of();
         }
@@ -44,8 +47,9 @@ final class Drift {
     }
 
     /**
-     * Unused links, ports and WireGuard peers are deleted some time after their last use, udev sets the filter of each new link, WireGuard moves endpoints, and
-     * unreachable routes give way to new addresses of the underlay.
+     * Returns whether {@code change} can be needed without any interference. Unused links, ports and WireGuard peers
+     * are deleted some time after their last use. Also, udev sets the reverse-path filter of each new link, WireGuard
+     * moves endpoints, and unreachable routes are removed for new addresses of the underlay.
      */
     static boolean isRoutine(Change change) {
         return change instanceof Change.DeleteLink
@@ -56,7 +60,7 @@ final class Drift {
                 || (change instanceof Change.SetUdpPort port && !port.open());
     }
 
-    /** The pass itself has deleted this WireGuard peer, because it was stuck. */
+    /** Returns whether {@code change} restores a WireGuard peer that the same pass has deleted as stuck. */
     private static boolean isRenewal(Change change, ReconcileResult result) {
         return change instanceof Change.SetWireGuardPeer set
                 && result.applied()
@@ -64,7 +68,10 @@ final class Drift {
                                 set.link(), set.peer().key()));
     }
 
-    /** The change of the tunnel's MTU, if the last pass wanted another value: then the underlay's MTU has changed. */
+    /**
+     * Returns this pass's change of the tunnel's MTU, if the underlay's MTU has changed. A change that only restores
+     * the MTU of the previous pass does not count.
+     */
     Optional<Change.SetMtu> newMtu(ReconcileResult result) {
         int before = tunnelMtu;
         tunnelMtu = result.dump().link(tunnel).map(Link::mtu).orElse(0);

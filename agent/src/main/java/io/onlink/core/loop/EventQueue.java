@@ -11,16 +11,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only way other threads reach the agent's thread.
+ * Other threads reach the loop only through this queue.
  *
  * <p>Events that arrive together are taken as one batch, so a burst leads to one pass. Of several gossip snapshots only
  * the latest counts.
  */
 public final class EventQueue {
-    /** More answers than members can be probed at a time. */
+    /** Limits the queued results of liveness probes. Fewer members than this can be probed at a time. */
     private static final int MAX_ANSWERS = 20_000;
 
-    /** All events since the last batch. Null if there was no gossip. */
+    /** Holds all events since the previous batch. {@code gossip} is null if no list of members has arrived. */
     public record Batch(
             @Nullable MembershipSnapshot gossip,
             List<Answer> answers,
@@ -38,16 +38,17 @@ public final class EventQueue {
     }
 
     /**
-     * Times of the oldest gossip in a batch, in nanoseconds of one monotonic clock; empty if there is none.
+     * Says how old the oldest gossip of a batch is, in nanoseconds of one monotonic clock. Both are empty without
+     * gossip.
      *
-     * @param gossipAt when it arrived at this host
-     * @param queuedAt when it was queued here
+     * @param gossipAt when that gossip arrived at this host
+     * @param queuedAt when that gossip entered this queue
      */
     record Times(OptionalLong gossipAt, OptionalLong queuedAt) {
         static final Times NONE = new Times(OptionalLong.empty(), OptionalLong.empty());
     }
 
-    /** Result of probing a peer's host. */
+    /** The result of a liveness probe to the host of the peer {@code name}, whose run has the id {@code boot}. */
     record Answer(NodeName name, long boot, Reachability reachability) {}
 
     private @Nullable MembershipSnapshot gossip;
@@ -65,7 +66,7 @@ public final class EventQueue {
         add(() -> gossip = snapshot);
     }
 
-    /** The same, with the time the news arrived and the time now. */
+    /** Queues a list of members. Its news reached this host at {@code eventAt}, in monotonic nanoseconds. */
     public void gossip(MembershipSnapshot snapshot, long eventAt, long now) {
         add(() -> {
             gossip = snapshot;
@@ -77,7 +78,7 @@ public final class EventQueue {
         return known.isPresent() ? known : OptionalLong.of(time);
     }
 
-    /** A peer's host was probed. */
+    /** Queues the result of a liveness probe to a peer's host. */
     public void answered(NodeName name, long boot, Reachability reachability) {
         add(() -> {
             if (answers.size() < MAX_ANSWERS) {
@@ -86,32 +87,32 @@ public final class EventQueue {
         });
     }
 
-    /** The Kubernetes Node of this silent peer no longer exists. */
+    /** Reports that the machine of this silent peer was deleted, for example as a Node of a cluster. */
     public void deleted(Advertisement advert) {
         add(() -> deleted.add(advert));
     }
 
-    /** The agent at the claim's address has confirmed it. */
+    /** Reports that the agent at the advertised address has confirmed {@code advert} as its own. */
     public void confirmed(Advertisement advert) {
         add(() -> confirmed.add(advert));
     }
 
-    /** Links, addresses, routes or the packet guard changed. */
+    /** Reports that links, addresses, routes or the packet guard have changed in the kernel. */
     public void kernelChanged() {
         add(() -> kernelChanged = true);
     }
 
-    /** The MTU of a path changed, or something else that the next pass reads itself. */
+    /** Asks for a pass, because a path's MTU or another input that each pass reads has changed. */
     public void pathsChanged() {
         add(() -> pathsChanged = true);
     }
 
-    /** The kernel dropped notifications, so anything may have changed. */
+    /** Reports that the kernel has dropped notifications, so anything may have changed. */
     public void overrun() {
         add(() -> overrun = true);
     }
 
-    /** Drops what gossip has reported, because that run of it has ended. */
+    /** Drops the queued list of members and results of liveness probes, for example when a run of gossip ends. */
     public void forgetGossip() {
         add(() -> {
             gossip = null;
@@ -133,7 +134,7 @@ public final class EventQueue {
         notifyAll();
     }
 
-    /** Lets events pile up for this time. Only a stop or a leave ends it earlier. */
+    /** Blocks for {@code nanos}, so that events collect in one batch. Only a stop or a leave ends the wait early. */
     synchronized void rest(long nanos) throws InterruptedException {
         long start = System.nanoTime();
         for (long left = nanos; left > 0 && !stop && !leave; left = nanos - (System.nanoTime() - start)) {
@@ -141,12 +142,15 @@ public final class EventQueue {
         }
     }
 
-    /** Waits for an event until the time is up, and takes all there are. */
+    /** Waits at most {@code waitNanos} for an event, and returns all queued events. */
     public Batch take(long waitNanos) throws InterruptedException {
         return take(waitNanos, 0);
     }
 
-    /** The same, but kernel notifications alone do not end the wait before the pause is over. */
+    /**
+     * Waits at most {@code waitNanos} for an event, and returns all queued events. Kernel notifications alone do not
+     * end the wait before {@code kernelPauseNanos} have passed.
+     */
     synchronized Batch take(long waitNanos, long kernelPauseNanos) throws InterruptedException {
         long start = System.nanoTime();
         while (!urgent()) {

@@ -11,19 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the loop knows to be wrong after a pass. */
+/** Collects the problems that the loop reports in the status after each pass. */
 final class LoopProblems {
-    /** A kernel that refuses one change often refuses thousands. */
+    /**
+     * The status lists at most this many refused changes, because a kernel that refuses one often refuses thousands.
+     */
     private static final int MAX_FAILURES = 16;
 
     private List<Problem> refused = List.of();
     private List<NodeName> unconfirmed = List.of();
 
     /**
-     * The problems after a pass.
+     * Returns the problems that exist after a pass.
      *
-     * @param result null if the kernel could not be read or written. The earlier refusals then still count
-     * @param broken the reason for that
+     * @param result null if the kernel could not be read or written. The changes that it refused earlier then still
+     *     count
+     * @param broken the error text if {@code result} is null
      */
     List<Problem> after(@Nullable ReconcileResult result, String broken, MemberTable members, LocalClaim claim) {
         List<Problem> problems = new ArrayList<>();
@@ -65,7 +68,7 @@ final class LoopProblems {
         return problems;
     }
 
-    /** See {@code NodeKeyCheck.unconfirmed}. Returns whether the names have changed. */
+    /** Stores the hosts that must still prove the new mesh key. Returns whether that list has changed. */
     boolean unconfirmed(List<NodeName> names) {
         boolean changed = !names.equals(unconfirmed);
         unconfirmed = names;

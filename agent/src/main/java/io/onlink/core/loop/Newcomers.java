@@ -7,7 +7,7 @@ import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.member.MemberTable;
 import java.util.List;
 
-/** A newcomer is a member that wants a subnet. The loop lets this interface answer all newcomers in each pass. */
+/** Answers the newcomers, which are the members that want a subnet. The loop calls it in each pass. */
 public interface Newcomers extends MemberTable.Observer {
     /**
      * Sends this host's answers, and returns the subnets that its advertisement must show as taken.

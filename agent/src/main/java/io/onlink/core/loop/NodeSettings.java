@@ -21,24 +21,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a node is and how it behaves. The values are validated.
+ * Holds the validated settings with which the core runs this node.
  *
- * @param bind address for the gossip sockets
+ * @param bind the address of the gossip sockets
  * @param links the node IP, and the desired state of the tunnel and the bridge
- * @param lans the existing networks that it offers while it has a link to them
+ * @param lans the existing networks that this node offers while it has a link to them
  * @param rules what a node of this mesh may claim
- * @param hold how long routes stay when a peer's host answers on the underlay only. Also how long routes of the previous
- *     run stay after the first complete view
- * @param holdLimitsTunnel whether {@code hold} also limits hosts that answer through the tunnel
+ * @param hold how long routes stay when a peer's host answers on the underlay only. Also how long routes of the
+ *     previous run stay after gossip has first learned all members
+ * @param holdLimitsTunnel whether {@code hold} also applies to silent peers whose hosts answer through the tunnel
  * @param keepWhenIsolated whether all routes stay while no other node is heard
- * @param resync longest time between two passes
+ * @param resync the longest time between two passes
  * @param cachedPeersMaxAge how long peers of the previous run stay without news; zero to ignore them
- * @param version shown to other nodes
- * @param features advertised to other nodes, besides those of the carriers
- * @param httpPort at which it serves metrics on its node IP; 0 if it does not
- * @param site as in {@link Attachment}
- * @param nodeKey empty only in tests of agents without one
- *
+ * @param version the agent's version, which other nodes see
+ * @param features the capabilities that this node advertises, besides those of the carriers
+ * @param httpPort the port at which this node serves metrics on its node IP; 0 if it does not
+ * @param site this node's private network and its addresses behind NAT
+ * @param nodeKey empty only in tests of agents without a node key
  */
 public record NodeSettings(
         NodeName name,
@@ -64,8 +63,9 @@ public record NodeSettings(
         Site site,
         Optional<NodeKeyPair> nodeKey) {
     /**
-     * What this node tells about its links. IPv4 needs no MTU: its probes find a smaller one at the peer. Those of IPv6 may not,
-     * because routers may fragment their outer packets.
+     * Returns what this node advertises about its links. The tunnel's MTU is included only with an IPv6 subnet. IPv4
+     * probes find a peer's smaller MTU themselves, but IPv6 probes may not, because routers may fragment their outer
+     * packets.
      */
     public Attachment attachment(Dump dump) {
         int mtu = links.subnet(Family.IPV6)

@@ -21,18 +21,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one reconcile pass did.
+ * Tells the observers of the loop what one pass has done.
  *
  * @param nanos how long the pass took
- * @param result changes to the kernel; null if the kernel could not be read or written
+ * @param result the changes to the kernel; null if the kernel could not be read or written
  * @param status the state after the pass
- * @param members number of members by state
+ * @param members the number of members in each state
  * @param overrun whether the kernel had dropped notifications before the pass
- * @param repairs changes that undid what another program did
+ * @param repairs the changes that undid what another program did
  * @param newMtu the tunnel's new MTU, if the underlay's MTU has changed
  * @param news what gossip reported before the pass
  * @param peers the peers and their agents; after a failed pass, with the hops of the pass before
- * @param paths answers with the newest results, on any thread. A result that affects no route causes no pass
+ * @param paths gives the path probes' newest results, on any thread. A result that affects no route causes no pass
  */
 public record PassReport(
         Trigger trigger,
@@ -46,7 +46,7 @@ public record PassReport(
         News news,
         PeerIndex peers,
         ProbeResults paths) {
-    /** Subnets without a route because another program has a route to the same destination. */
+    /** Returns the subnets that have no route because another program has a route to the same destination. */
     public Set<Prefix> conflicts() {
         if (result == null) {
             return Set.of();
@@ -57,12 +57,12 @@ public record PassReport(
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whether this pass was only a resync, and has found the host as that pass has. */
+    /** Returns whether a timer caused this pass, and nothing has changed since the pass {@code before}. */
     public boolean repeats(@Nullable PassReport before) {
         return trigger == Trigger.TIMER && result != null && result.applied().isEmpty() && endsAs(before);
     }
 
-    /** Whether this pass has only restored deleted routes, and leaves the host as that pass has. */
+    /** Returns whether this pass has only restored deleted routes, and ends in the same state as {@code before}. */
     public boolean onlyRestoresRoutes(@Nullable PassReport before) {
         return !repairs.isEmpty() && repairs.stream().allMatch(Change.AddRoute.class::isInstance) && endsAs(before);
     }
@@ -78,7 +78,7 @@ public record PassReport(
                 && result.dump().links().equals(last.dump().links());
     }
 
-    /** Peers whose routes are all in the kernel. A route that the kernel refused to add or replace is missing. */
+    /** Returns the peers whose routes are all in the kernel. A route that the kernel has refused counts as missing. */
     public Set<NodeName> routedPeers() {
         if (result == null || !result.tunnelUp()) {
             return Set.of();
@@ -91,15 +91,16 @@ public record PassReport(
     }
 
     /**
-     * News from gossip.
+     * Holds what a pass has learned about the other members.
      *
      * @param alive the advertisements of all other members that gossip considers alive
-     * @param known those of the members whose claims count, heard or not; one for each name
-     * @param absent the last claims of the hosts that have lost their routes, and may get them back without their agents
+     * @param known one advertisement for each name whose claim counts, whether gossip hears that member or not
+     * @param absent the last claims of the hosts that have lost their routes, and may get them back without their
+     *     agents
      * @param left the boot ids of the runs that gossip has seen leave
-     * @param eventAt when the first of it arrived, by {@link System#nanoTime}; empty if there is none
-     * @param departed members that left or were removed
-     * @param rejections claims whose rejection was logged in this pass: at most one a minute for each member and reason
+     * @param eventAt when the first gossip for this pass arrived, by {@link System#nanoTime}; empty if none did
+     * @param departed the members that left or were removed
+     * @param rejections the rejections that this pass has logged: at most one a minute for each member and reason
      */
     public record News(
             List<Advertisement> alive,
@@ -111,11 +112,11 @@ public record PassReport(
             List<Rejection> rejections) {}
 
     /**
-     * Number of members, without this node.
+     * Counts the members in each state, without this node.
      *
      * @param alive members that gossip considers alive
      * @param silent members that gossip does not hear, and whose routes stay
-     * @param guarded of those, the ones that stay because this host may be isolated
+     * @param guarded silent members whose routes stay because this host may be isolated
      * @param left members that announced their leave
      */
     public record Members(int alive, int silent, int guarded, int left) {}

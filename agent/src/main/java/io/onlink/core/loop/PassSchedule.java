@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Says when a pass is due without an event, and how long the loop rests before it takes the next event. Times are nanoseconds of a monotonic clock. */
 final class PassSchedule {
-    /** The loop's rest after a pass, for each peer: half a second with 5,000. News of that time shares the next pass. */
+    /** The loop rests this long per peer after a pass (0.5 s with 5,000 peers), so that events share a pass. */
     private static final Duration REST = Duration.ofNanos(100_000);
 
-    /** The same after events that needed no pass. */
+    /** The loop rests this long per peer after events that needed no pass. */
     private static final Duration SHORT_REST = REST.dividedBy(5);
 
     private static final Duration LATER = Duration.ofSeconds(5);
@@ -26,7 +26,7 @@ final class PassSchedule {
         this.restUntil = now;
     }
 
-    /** See {@link RetrySchedule#wants}. */
+    /** Sets what the next pass is to achieve. A changed goal resets the delay of retries to the shortest one. */
     void wants(Object goal) {
         retries.wants(goal);
     }
@@ -36,16 +36,16 @@ final class PassSchedule {
         wanted.within(LATER, now);
     }
 
-    /** Events have needed no pass. */
+    /** Starts the short rest that follows events which needed no pass. */
     void skipped(int peers, long now) {
         restUntil = now + SHORT_REST.toNanos() * peers;
     }
 
     /**
-     * A pass has ended.
+     * Starts the rest after a pass, and schedules the next resync or retry.
      *
-     * @param result null if it has failed
-     * @param linksDueAt when the links of carriers need the next one
+     * @param result null if the pass has failed
+     * @param linksDueAt when the links of carriers need the next pass
      */
     void passed(@Nullable ReconcileResult result, OptionalLong linksDueAt, int peers, long now) {
         restUntil = now + REST.toNanos() * peers;
@@ -64,7 +64,7 @@ final class PassSchedule {
         return Math.min(retries.next() - now, wanted.until(now));
     }
 
-    /** The rest that is left; negative if it is over. */
+    /** Returns the nanoseconds for which the loop must still rest; negative if the rest is over. */
     long rest(long now) {
         return restUntil - now;
     }

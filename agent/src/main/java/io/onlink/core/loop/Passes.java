@@ -21,10 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * This class runs the passes of the {@link Agent}, and keeps the state that carries over from one pass to the next. A
- * pass is one reconciliation of the kernel's links and routes with the list of peers.
- */
+/** Runs the passes of the {@link Agent}, and keeps the state that carries over from one pass to the next. */
 final class Passes {
     private final NodeSettings settings;
     private final AgentContext context;
@@ -36,7 +33,7 @@ final class Passes {
     private final ChangeLog changeLog;
     private final LoopProblems problems = new LoopProblems();
 
-    // The next three fields are not private, because the class Agent also updates them between reconciliations.
+    // The next three fields are not private, because Agent also updates them between passes.
     final Advertiser advertiser;
     final Admission admission;
     final Adoption adoption = new Adoption();
@@ -45,10 +42,7 @@ final class Passes {
     private List<Hop> hops = List.of();
     private @Nullable List<Advertisement> storedPeers;
 
-    /**
-     * An outcome says what one reconciliation has changed in the kernel. {@code result} is null if reading or writing
-     * the kernel has failed.
-     */
+    /** Says what one pass has changed in the kernel. {@code result} is null if reading or writing it has failed. */
     private record Outcome(
             @Nullable ReconcileResult result,
             List<Change> repairs,
@@ -69,10 +63,10 @@ final class Passes {
     }
 
     /**
-     * Reconciles the kernel with the peers once, and returns a report. The caller must then call {@link #publish}.
+     * Runs one pass, and returns its report. The caller must then call {@link #publish}.
      *
      * @param overrun whether the kernel has dropped netlink notifications
-     * @param gossipAt the arrival time of the first gossip message that led to this reconciliation
+     * @param gossipAt the arrival time of the first gossip message that led to this pass
      */
     PassReport run(Trigger trigger, boolean overrun, OptionalLong gossipAt, PassSchedule schedule) {
         long start = context.clock().getAsLong();
@@ -112,8 +106,8 @@ final class Passes {
     }
 
     /**
-     * Gives the report of a reconciliation to its observers. Then starts the work that had to wait for the new routes,
-     * such as liveness probes to unreachable peers whose subnets this host no longer routes to.
+     * Gives the report of a pass to its observers. Then starts the work that had to wait for the new routes, such as
+     * liveness probes to absent peers.
      */
     void publish(PassReport report, long now) {
         drift.passed(report);
@@ -148,8 +142,7 @@ final class Passes {
             return new Outcome(null, List.of(), Optional.empty(), List.of());
         }
         Optional<Change.SetMtu> newMtu = drift.newMtu(result);
-        // Kernel changes count as repairs of another program's interference only if the agent's own desired state has
-        // not changed since the previous reconciliation.
+        // Changes count as repairs of drift only if the desired state is the same as in the previous pass.
         boolean intended =
                 adoptionEnds || !result.view().equals(view()) || !result.hops().equals(hops);
         List<Change> repairs = intended ? List.of() : drift.repairs(result, newMtu);
@@ -237,14 +230,14 @@ final class Passes {
                 members.silent());
     }
 
-    /** Returns the peers that this host routes to, as of the last successful reconciliation. */
+    /** Returns the peers that this host routes to, as of the last successful pass. */
     PeerView view() {
         return last.view;
     }
 
     /**
-     * Returns whether the hosts' advertisements are the same as in the last reconciliation, so that another
-     * reconciliation could change only the status output and no route.
+     * Returns whether the advertisements are the same as in the last pass, so that another pass could change only the
+     * status and no route.
      */
     boolean hasSameClaims(long now) {
         return status.viewComplete() == admission.isComplete()

@@ -10,14 +10,14 @@ import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.core.route.plan.Way;
 import java.util.Optional;
 
-/** This class tells the {@link MemberTable} whether and how this host reached each peer at the last reconciliation. */
+/** Tells the {@link MemberTable} whether and how this host reached each peer in the last pass. */
 final class PeerEvidence implements MemberTable.Evidence {
     private final AgentContext context;
 
-    /** This host routes to these peers, as of the last successful reconciliation. */
+    /** The peers that this host routes to, as of the last successful pass. */
     PeerView view = PeerView.EMPTY;
 
-    /** This index has the tunnel type (such as IPIP or WireGuard) that the last reconciliation chose for each peer. */
+    /** Has the way (such as IPIP or WireGuard) that the last pass chose for each peer. */
     PeerIndex index = PeerIndex.NONE;
 
     PeerEvidence(AgentContext context) {

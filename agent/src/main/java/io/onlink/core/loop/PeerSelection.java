@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** This class decides to which peers and advertised subnets this host routes, given its own addresses and links. */
+/** Decides to which peers and advertised subnets this host routes, given its own addresses and links. */
 final class PeerSelection {
     private final NodeSettings settings;
     private final AgentContext context;
@@ -26,8 +26,8 @@ final class PeerSelection {
     private @Nullable Decided decided;
 
     /**
-     * This record caches which peers this host routes to ({@code view}). The other components are the inputs from which
-     * {@code view} was computed; most reconciliations have the same inputs as the one before.
+     * Caches which peers this host routes to ({@code view}). The other components are the inputs from which {@code
+     * view} was computed. Most passes have the same inputs as the pass before.
      */
     private record Decided(LocalConstraints here, List<Advertisement> adverts, Set<NodeName> yielding, PeerView view) {}
 
@@ -42,8 +42,8 @@ final class PeerSelection {
     }
 
     /**
-     * Returns the peers to route to, and a reason for each refused advertisement. {@code adverts} has the advertisements
-     * of the other hosts, and {@code before} is the result of the previous reconciliation.
+     * Returns the peers to route to, and a reason for each refused advertisement. {@code adverts} has the
+     * advertisements of the other hosts, and {@code before} is the result of the previous pass.
      */
     PeerView select(Dump dump, Advertisement self, List<Advertisement> adverts, PeerView before) {
         LocalConstraints here = constraints(dump, self);
@@ -61,8 +61,8 @@ final class PeerSelection {
     }
 
     /**
-     * Returns whether the cached choice of the peers to route to is based on the advertisements {@code adverts}, and on
-     * the current set of peers that forward to a LAN but no longer answer.
+     * Returns whether the cached choice of peers is based on {@code adverts}, and on the current set of gateways that
+     * have not answered a liveness probe in time.
      */
     boolean hasDecided(List<Advertisement> adverts) {
         return decided != null && decided.yielding.equals(members.yielding()) && decided.adverts.equals(adverts);
@@ -71,8 +71,8 @@ final class PeerSelection {
     private LocalConstraints constraints(Dump dump, Advertisement self) {
         Set<Ipv4> reserved = seedsInUse();
         reserved.addAll(dump.gateways());
-        // This host still probes the hosts to which it has recently removed its routes. Their node IPs must stay
-        // reachable on the underlay, even if they lie in a LAN that another peer advertises.
+        // This host still sends liveness probes to absent peers. Their node IPs must stay reachable on the underlay,
+        // even if they lie in a LAN that another peer advertises.
         members.absent().stream()
                 .map(Advertisement::nodeIp)
                 .filter(ip -> settings.rules().networks().accepted().stream().anyMatch(lan -> lan.contains(ip)))

@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
  * last line always shows the current state.
  */
 final class RejectionLog {
-    /** Shortest time between two lines about the same member and reason. */
+    /** The shortest time between two log lines about the same member and reason. */
     static final Duration PERIOD = Duration.ofMinutes(1);
 
-    /** Pairs of member and reason that get their own lines. All others share one line a minute. */
+    /** At most this many pairs of member and reason get their own log lines. All others share one line a minute. */
     static final int MAX_TOPICS = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
@@ -30,7 +30,7 @@ final class RejectionLog {
     private record Topic(String member, Rejection.@Nullable Reason reason) {}
 
     private static final class Entry {
-        /** Text of the last line, and text at the previous pass; empty if the claim was accepted. */
+        /** The rejection's text as last logged. {@code previous} is its text in the last pass. Empty means accepted. */
         String logged = "";
 
         String previous = "";
@@ -48,10 +48,10 @@ final class RejectionLog {
     }
 
     /**
-     * Logs what is new.
+     * Logs the rejections that have appeared, changed or ended, as far as the rate limit allows.
      *
      * @param rejections all claims that are refused now
-     * @param nowNanos monotonic clock
+     * @param nowNanos the time of a monotonic clock
      * @return the rejections that got a line, with the text of that line
      */
     List<Rejection> pass(List<Rejection> rejections, long nowNanos) {

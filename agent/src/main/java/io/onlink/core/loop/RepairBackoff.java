@@ -11,16 +11,16 @@ import java.time.Duration;
 final class RepairBackoff {
     static final Duration SHORTEST = Duration.ofMillis(20);
 
-    /** Longest delay between repairs. It doubles up to this while another program keeps undoing them. */
+    /** The delay between repairs doubles up to this limit while another program keeps undoing them. */
     static final Duration LONGEST = Duration.ofSeconds(1);
 
-    /** Longest delay after a slow pass. A pass may be slow by chance, for example while the process was paused. */
+    /** Limits the delay after a slow pass. A pass may be slow by chance, for example while the process was paused. */
     static final Duration LONGEST_AFTER_SLOW_PASS = Duration.ofSeconds(5);
 
-    /** Passes use at most this fraction of the time: one in five. */
+    /** Passes that kernel notifications cause may take at most 1/SHARE of the loop's time. */
     private static final int SHARE = 5;
 
-    /** A repair this long after the previous one starts again with the shortest delay. */
+    /** If this many nanoseconds lie between two repairs, the delay is reset to {@link #SHORTEST}. */
     private static final long QUIET = Duration.ofSeconds(5).toNanos();
 
     private long delay = SHORTEST.toNanos();
@@ -29,16 +29,16 @@ final class RepairBackoff {
     private long notBefore;
     private boolean started;
 
-    /** How long notifications must wait from now on, 0 if not at all. */
+    /** Returns the nanoseconds for which kernel notifications must still wait for a pass, or 0. */
     long pause(long now) {
         return started ? Math.max(0, notBefore - now) : 0;
     }
 
     /**
-     * Takes a pass into account.
+     * Computes, after a pass, how long the next kernel notifications must wait.
      *
      * @param repair whether only notifications asked for the pass, and it had to change something
-     * @param tookNanos duration of the pass
+     * @param tookNanos the duration of the pass
      * @return whether the delay has just reached its maximum: another program keeps undoing the changes
      */
     boolean after(boolean repair, long tookNanos, long now) {

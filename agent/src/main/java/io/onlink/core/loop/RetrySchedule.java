@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * When the next pass is due without an event: the periodic resync, or a retry after a failure.
+ * Says when the next pass is due without an event: the periodic resync, or a retry after a failure.
  *
- * <p>Retries start at {@link #FIRST_RETRY} and double up to the resync period. Each delay is shortened by up to a quarter
- * at random, so that many agents do not retry in step. New peers and new failures start the retries again from the
- * shortest delay. Passes that could not read the kernel are counted separately.
+ * <p>Retries start at {@link #FIRST_RETRY} and double up to the resync period. Each delay is shortened by up to a
+ * quarter at random, so that many agents do not retry in step. New peers and new failures start the retries again from
+ * the shortest delay. Passes that could not read the kernel are counted separately.
  *
  * <p>Times are nanoseconds of a monotonic clock, passed in.
  */
@@ -35,23 +35,23 @@ final class RetrySchedule {
         this.next = nowNanos;
     }
 
-    /** Sets the goal of the next pass. A new goal starts the retries again. */
+    /** Sets what the next pass is to achieve. A changed goal resets the delay of retries to the shortest one. */
     void wants(Object goal) {
         if (!goal.equals(wanted)) {
             failures = 0;
         }
-        // Also if it is equal: the next goal shares its parts with this one, which makes the comparison fast.
+        // An equal goal is stored too: the next goal shares objects with it, which makes the comparison fast.
         wanted = goal;
     }
 
-    /** The kernel could not be read or written at all. */
+    /** Schedules a retry after a pass that could not read or write the kernel at all. */
     void afterBroken(long nowNanos) {
         int doublings = Math.min(unreadable, MAX_DOUBLINGS_UNREADABLE);
         plan(Math.min(resyncNanos, FIRST_RETRY.toNanos() << doublings), nowNanos);
         unreadable++;
     }
 
-    /** The kernel was read. {@code settled} means that nothing is left to do; otherwise it refused these changes. */
+    /** Schedules a resync if the pass left nothing to do ({@code settled}), or else a retry of {@code refusals}. */
     void after(boolean settled, Set<Change> refusals, long nowNanos) {
         unreadable = 0;
         int before = refused.containsAll(refusals) ? failures : 0;

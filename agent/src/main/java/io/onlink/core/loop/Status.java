@@ -10,19 +10,19 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * State after a pass, for other threads. Immutable.
+ * Describes the loop's state after a pass. It is immutable, so other threads may read it.
  *
  * @param tunnelUp whether the tunnel exists, is up and has its address
  * @param viewComplete whether another host has told this one about the whole mesh, or there is no other host
- * @param routesDesired routes there should be
- * @param routesInstalled of those, the routes in the kernel
- * @param guarded silent peers whose routes stay because this host may be isolated
- * @param view peers and refused claims
+ * @param routesDesired the number of routes that this host should have
+ * @param routesInstalled the number of desired routes that are in the kernel
+ * @param guarded the number of silent peers whose routes stay because this host may be isolated
+ * @param view the peers and the refused claims
  * @param viewHash computes the hash of all nodes and subnets, this node included: equal on nodes that agree
  * @param problems why the last pass is not finished, and what is wrong with this node's name, key or connection
- * @param cachedPeers peers that are known from the previous run only
- * @param current whether the last pass could read and write the kernel; if not, tunnel and routes are as before
- * @param silent peers that gossip does not hear, whose routes stay
+ * @param cachedPeers the number of peers that are known from the previous run only
+ * @param current whether the last pass could read and write the kernel; if not, tunnel and routes show older values
+ * @param silent the peers that gossip does not hear, each with the reason why its routes stay
  */
 public record Status(
         boolean tunnelUp,
@@ -39,7 +39,7 @@ public record Status(
     public static final Status STARTING =
             new Status(false, false, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
 
-    /** Whether this host can carry traffic: the tunnel is up, the view is complete and every route is installed. */
+    /** Returns whether this host can carry traffic: its tunnel is up, it knows all members, and it has all routes. */
     public boolean ready() {
         return current
                 && tunnelUp

@@ -2,14 +2,14 @@ package io.onlink.core.loop;
 
 import java.util.Locale;
 
-/** What has caused a pass. */
+/** Says what has caused a pass. */
 public enum Trigger {
     STARTUP("at the start"),
-    /** News from gossip, probes or encryption. */
+    /** Gossip, a probe or a feature has reported news. */
     EVENT("after news from the mesh"),
-    /** A notification from the kernel. */
+    /** The kernel has sent a notification. */
     NETLINK("after a change on this host"),
-    /** A resync, a retry or another deadline. */
+    /** A resync, a retry or another deadline was due. */
     TIMER("at a scheduled check");
 
     private final String words;
@@ -18,12 +18,12 @@ public enum Trigger {
         this.words = words;
     }
 
-    /** The cause as the log names it. */
+    /** Returns the words with which a log line names this cause. */
     String words() {
         return words;
     }
 
-    /** The name in metrics. */
+    /** Returns the value that stands for this trigger in the labels of metrics. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -46,20 +46,20 @@ import java.util.regex.Pattern;
  * the host ({@link DryRunKernel}).
  */
 public final class CdsWarmup {
-    /** Internal command of the launcher. */
+    /** The name of the internal command with which the launcher runs this warmup. */
     public static final String COMMAND = "cds-warmup";
 
-    /** How long joining and leaving may take. */
+    /** The warmup waits at most this long for the two agents to join, and for each to leave. */
     private static final int LIMIT_SECONDS = 20;
 
     private static final int PORT_ATTEMPTS = 10;
 
-    /** A settings file of its own, because this host's settings must not apply. */
+    /** The name of the warmup's own settings file, which keeps this host's settings from applying. */
     private static final String SETTINGS = "onlink.yaml";
 
     private static final String OWN_CLASSES = "io/onlink/.*";
 
-    /** Netty's classes for outbound TCP, which agents need for long messages and silent peers. */
+    /** Matches Netty's classes for outbound TCP, which agents need for long messages and silent peers. */
     private static final String TCP_CLASSES =
             "io/netty/(bootstrap/Bootstrap.*|channel/ConnectTimeoutException|channel/nio/AbstractNioChannel.*"
                     + "|handler/timeout/IdleState.*|resolver/(Default(Address|Name)|InetSocket).*|util/internal/SocketUtils.*)";
@@ -71,7 +71,7 @@ public final class CdsWarmup {
         this.build = build;
     }
 
-    /** Returns the exit status. */
+    /** Runs the two agents until they have joined and left, and returns the exit status. */
     public int run() {
         try {
             load("io.onlink.Main", OWN_CLASSES);
@@ -88,7 +88,7 @@ public final class CdsWarmup {
             Thread first = agent(directory, 1, ports);
             Thread second = agent(directory, 2, ports);
             boolean joined = routed.await(LIMIT_SECONDS, TimeUnit.SECONDS);
-            // Larger meshes use TCP too.
+            // This connection loads the classes for inbound TCP, which the gossip of larger meshes uses.
             try (SocketChannel stream =
                     SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[0]))) {
                 stream.write(ByteBuffer.allocate(1));
@@ -141,7 +141,7 @@ public final class CdsWarmup {
         }
     }
 
-    /** A port of loopback that is free for both TCP and UDP. */
+    /** Returns a loopback port that is free for both TCP and UDP. */
     private static int freePort() throws IOException {
         for (int attempt = 1; ; attempt++) {
             try (ServerSocket tcp = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -155,7 +155,10 @@ public final class CdsWarmup {
         }
     }
 
-    /** Gossip uses 127.0.0.1. A node IP must not be loopback, so these are from TEST-NET-1 (RFC 5737). */
+    /**
+     * Starts agent 1 or 2 on a new thread. Gossip uses 127.0.0.1, but a node IP must not be a loopback address, so the
+     * node IP is from TEST-NET-1 (RFC 5737).
+     */
     private Thread agent(Path directory, int number, int[] ports) {
         String nodeIp = "192.0.2." + number;
         String subnet = "10.42." + number + ".0/24";
@@ -182,7 +185,7 @@ public final class CdsWarmup {
         return thread;
     }
 
-    /** Takes no lock, writes nothing to the kernel, and has no guard, encryption, probes, workloads or host checks. */
+    /** Returns a platform that takes no lock, writes nothing to the kernel, and skips {@link Extension#prepare}. */
     private Platform dryRun(Ipv4 nodeIp, Prefix subnet) {
         return new Platform() {
             @Override

@@ -24,7 +24,7 @@ final class DryRunKernel implements Kernel {
     private final Set<Nexthop> nexthops = new TreeSet<>();
 
     /**
-     * Pretends that the tunnel already exists.
+     * Creates a kernel that pretends that the tunnel already exists.
      *
      * @param routed called when a route is added
      */

@@ -1,10 +1,13 @@
 package io.onlink.extension.original;
 
-/** The original values of sysctls, for {@code onlink cleanup}. Names are paths below {@code net/ipv4}. Any thread. */
+/**
+ * Keeps the original values of sysctls, so that {@code onlink cleanup} can restore them. A sysctl's name is its path
+ * below {@code net/ipv4}. Any thread may call these methods.
+ */
 public interface Notes {
-    /** Notes the value of a sysctl, unless there is a note for it. */
+    /** Records the original value of a sysctl, unless a value is already recorded. */
     void noteSysctl(String name, int value);
 
-    /** Whether there is a note for it. */
+    /** Returns whether an original value is recorded for the sysctl {@code name}. */
     boolean hasChanged(String name);
 }

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notes on what agents have changed on this host, in the file {@code before} of the state directory. The first value of
+ * Keeps notes on what agents have changed on this host, in the state file {@code before}. The first noted value of
  * a sysctl is the original one, so later runs of the agent do not overwrite it.
  *
  * <pre>
@@ -34,7 +34,10 @@ public final class OriginalState implements Notes {
     private static final String HERE = "here";
     private static final String SYSCTL = "sysctl net/ipv4/";
 
-    /** The sysctls that any release changes, as in {@link ProcFiles#read}. The agent writes the notes, but root restores them. */
+    /**
+     * Matches the sysctls that any release changes, named as in {@link ProcFiles#read}. Notes on other sysctls are
+     * ignored, because the agent writes the notes, but root restores them.
+     */
     private static final String KNOWN = "ip_forward|(\\.\\./ipv6/)?conf/(?!\\.\\.?/)[^/\\p{Cc}]+/"
             + "(forwarding|rp_filter|route_localnet|accept_redirects|send_redirects|accept_ra)";
 
@@ -49,12 +52,12 @@ public final class OriginalState implements Notes {
         this.here = here;
     }
 
-    /** Reads the notes in a state directory. */
+    /** Reads the notes in the state directory at this path. */
     public static OriginalState in(Path stateDirectory) {
         return in(StateDirectory.of(stateDirectory));
     }
 
-    /** The same for a running agent. */
+    /** Reads the notes in {@code state}. Notes of another boot or network namespace are ignored. */
     public static OriginalState in(StateDirectory state) {
         String here = "";
         try {
@@ -76,12 +79,12 @@ public final class OriginalState implements Notes {
         return notes.isEmpty();
     }
 
-    /** Whether an agent created the link that has this name and index. */
+    /** Returns whether an agent has created the link that has this name and index. */
     public synchronized boolean hasMade(String link, OptionalInt index) {
         return index.isPresent() && Integer.toString(index.getAsInt()).equals(notes.get("made " + link));
     }
 
-    /** Whether the latest notes, also of an earlier boot, show that agents have run without creating this link. */
+    /** Returns whether agents have run without creating {@code link}, by the last notes, even of an earlier boot. */
     public static boolean hasFound(Path stateDirectory, String link) {
         Map<String, String> latest = NotesFile.read(stateDirectory);
         return !latest.isEmpty() && !latest.containsKey("made " + link);
@@ -92,7 +95,7 @@ public final class OriginalState implements Notes {
         put("made " + link, Integer.toString(index));
     }
 
-    /** The link with the owners of its addresses. Before Linux 5.18 the kernel does not know them, so the notes decide. */
+    /** Returns {@code link} with Onlink's addresses marked by the notes. Kernels before 5.18 store no such mark. */
     synchronized Link withOwners(Link link) {
         List<Link.Address> addresses = link.allAddresses()
                 .map(address -> isNoted(link, address) ? Link.Address.ours(address.ip(), address.length()) : address)
@@ -100,7 +103,10 @@ public final class OriginalState implements Notes {
         return link.withAddresses(addresses);
     }
 
-    /** Docker writes the IPv6 address of our bridge again, which erases the kernel's mark. */
+    /**
+     * Returns whether the notes show {@code address} as Onlink's. They also override the kernel's mark for an IPv6
+     * address of Onlink's bridge, because Docker writes that address again, which erases the mark.
+     */
     private boolean isNoted(Link link, Link.Address address) {
         boolean noted = notes.containsKey(address(link.name(), address));
         return address.maker() == Link.Maker.UNKNOWN
@@ -133,7 +139,10 @@ public final class OriginalState implements Notes {
         }
     }
 
-    /** The original values of sysctls below {@code net/ipv4}. {@code ip_forward} comes first, because it changes the others. */
+    /**
+     * Returns the original values of sysctls below {@code net/ipv4}. {@code ip_forward} comes first, because writing it
+     * changes the others.
+     */
     public synchronized Map<String, Integer> sysctls() {
         Map<String, Integer> sysctls = new TreeMap<>(Comparator.comparing((String name) -> !name.equals("ip_forward"))
                 .thenComparing(Comparator.naturalOrder()));

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A kernel that notes what cannot carry our mark: created links, original sysctls, and addresses on older kernels. Its
- * dumps tell who added an address, on older kernels too.
+ * Wraps a kernel, and records in {@link OriginalState} the changes that the kernel cannot mark as Onlink's: new links,
+ * sysctls, and addresses on older kernels. So its dumps tell who added an address, on older kernels too.
  */
 public final class RecordingKernel implements Kernel {
     /** The kernel sets this sysctl to 0 when any WireGuard link goes up ({@code wg_open}). */
@@ -30,12 +30,7 @@ public final class RecordingKernel implements Kernel {
     private final Links links;
     private final OriginalState original;
 
-    /**
-     * A recording kernel.
-     *
-     * @param kernel makes the changes
-     * @param links the links of the same kernel
-     */
+    /** Wraps {@code kernel}, which makes the changes. {@code links} must read the links of the same kernel. */
     public RecordingKernel(Kernel kernel, Links links, OriginalState original) {
         this.kernel = kernel;
         this.links = links;
@@ -91,7 +86,7 @@ public final class RecordingKernel implements Kernel {
         return failures;
     }
 
-    /** Enabling {@code ip_forward} also enables it on every link and disables {@code conf/all/accept_redirects}. */
+    /** Notes the sysctls that enabling {@code ip_forward} overwrites: each link's forwarding, and accept_redirects. */
     private void noteForwarding() {
         try {
             for (String link : ProcFiles.links()) {

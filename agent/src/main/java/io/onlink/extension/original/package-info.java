@@ -1,4 +1,4 @@
-/** These classes note the host's settings before Onlink changes them, for {@code onlink cleanup}. */
+/** Records the host's settings before Onlink changes them, so that {@code onlink cleanup} can restore them. */
 @NullMarked
 package io.onlink.extension.original;
 

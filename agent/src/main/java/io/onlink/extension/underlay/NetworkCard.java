@@ -17,20 +17,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the address of a host's network card while a VPN or a proxy tool has the default route. Behind shared NAT, only neighbours use
- * the node IP, so the route to a public seed says nothing about it.
+ * Finds the address of a host's network card while a VPN or a proxy tool has the default route. Behind shared NAT, only
+ * hosts on the same network use the node IP, so the route to a public seed does not show the right address.
  */
 public final class NetworkCard {
-    /** Kinds of link that lead to a program or to a remote network. */
+    /** Links of these kinds lead to a program or to a remote network, so they are not network cards. */
     private static final Set<String> TUNNELS =
             Set.of("tun", "wireguard", "amneziawg", "ovpn", "ovpn-dco", "xfrm", "vti", "gre", "ipip", "sit", "dummy");
 
-    /** Hardware has no kind. In a container, the card is a veth. */
+    /** The link kinds of network cards. The kernel reports no kind for hardware, and a container's card is a veth. */
     private static final Set<String> CARDS = Set.of("", "veth");
 
     private NetworkCard() {}
 
-    /** The links that have had the node IP in earlier runs, the latest one first. Empty unless the host is behind shared NAT. */
+    /** Returns the links that had the node IP in earlier runs, the latest first. Empty except behind shared NAT. */
     public static List<String> stored(Config config) {
         List<String> cards = new ArrayList<>();
         if (config.sharedNat()) {
@@ -40,7 +40,10 @@ public final class NetworkCard {
         return cards;
     }
 
-    /** The node IP of a host behind shared NAT whose route to {@code seed} has this source. {@code earlier} is as {@link #stored} gives it. */
+    /**
+     * Returns the node IP of a host behind shared NAT, whose route to {@code seed} has the source address {@code
+     * source}. {@code earlier} is the result of {@link #stored}.
+     */
     public static Ipv4 address(Ipv4 seed, Ipv4 source, LinuxKernel kernel, Dump dump, List<String> earlier)
             throws KernelException {
         boolean byRule = kernel.exit(seed, new HashMap<>())
@@ -49,7 +52,10 @@ public final class NetworkCard {
         return address(source, byRule, dump, earlier);
     }
 
-    /** {@code byRule} says whether a rule of policy routing has chosen the route. */
+    /**
+     * Returns {@code source}, unless it belongs to a tunnel or policy routing chose its route ({@code byRule}). Then an
+     * address of a network card is preferred, first of the links in {@code earlier}.
+     */
     static Ipv4 address(Ipv4 source, boolean byRule, Dump dump, List<String> earlier) {
         boolean tunnel = dump.links().stream()
                 .anyMatch(link -> TUNNELS.contains(link.kind())

@@ -16,7 +16,7 @@ public final class NodeIp {
 
     private NodeIp() {}
 
-    /** Returns this host's underlay address, as configured or as the agent would detect it from the kernel's routes. */
+    /** Returns the node IP, as configured or as the agent would detect it from the kernel's routes. */
     public static Optional<Ipv4> of(Config config) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(config.tunnel())) {
             return of(config, kernel.dump(), kernel);
@@ -25,10 +25,7 @@ public final class NodeIp {
         }
     }
 
-    /**
-     * Returns this host's underlay address, as configured or as the agent would detect it from the route to a seed (a
-     * host to contact for joining the mesh). Seeds that are given by host name are ignored.
-     */
+    /** Returns the node IP, as configured or as detected from the route to a seed. Seeds with DNS names are ignored. */
     public static Optional<Ipv4> of(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
         Ipv4 target = config.seeds().stream()
                 .flatMap(seed -> seed.address().stream())

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** At boot, the workloads get their bridge, access rules and masquerading, even if the agent does not start. */
 public final class BootFeature implements Extension {
-    /** The warning stays when the agent restarts within its process, so that a user can still see it. */
+    /** Warns that the access rules were missing at a start. It outlasts restarts in this process, so users see it. */
     private Optional<AccessGap> gap = Optional.empty();
 
     @Override

@@ -9,7 +9,7 @@ import io.onlink.feature.guard.PacketGuard;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 
-/** Carriers are the other ways to a peer, such as IPIP in UDP, GRE, WireGuard and relays. */
+/** Adds the carriers that reach a peer without plain IPIP, such as IPIP in UDP, GRE, WireGuard and relays. */
 public final class CarrierFeature implements Extension {
 
     @Override

@@ -48,7 +48,10 @@ public final class EncryptionFeature implements Extension {
         parts.protect(Subsystems.Stage.ENCRYPTION, encryption.protections());
     }
 
-    /** The status is 202 if the old keys of a pair stay in use, because only both agents together can replace them. */
+    /**
+     * Starts to replace the IPsec keys, for {@code onlink rekey}. The HTTP status is 202 if the old keys stay in use
+     * with a silent peer, because only both agents together can replace them.
+     */
     private static Response rekey(Subsystems parts, Supplier<NodeStatus> status) {
         Response started = parts.find(Encryption.class)
                 .map(Encryption::rekey)

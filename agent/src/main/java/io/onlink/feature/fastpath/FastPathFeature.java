@@ -23,7 +23,7 @@ public final class FastPathFeature implements Extension {
     @Override
     public void prepare(AgentParts agent, HostParts host) throws KernelException {
         if (!agent.config().fastPath()) {
-            // The leases of an earlier run must end in any case.
+            // An earlier run may have had the fast path on. Its programs must not go on forwarding packets.
             FastPath.removeEarlierRun();
             return;
         }

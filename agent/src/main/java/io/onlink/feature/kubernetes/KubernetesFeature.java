@@ -11,7 +11,7 @@ import io.onlink.feature.kubernetes.command.KubernetesCommand;
 import io.onlink.feature.workload.Workloads;
 import java.util.List;
 
-/** In a pod, the agent takes its seeds from the cluster's Nodes, and learns there of deleted hosts. */
+/** In a Kubernetes pod, the agent takes its seeds from the cluster's Nodes, and notices when a Node is deleted. */
 public final class KubernetesFeature implements Extension {
 
     @Override

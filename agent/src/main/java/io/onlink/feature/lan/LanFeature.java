@@ -4,7 +4,7 @@ import io.onlink.extension.AgentParts;
 import io.onlink.extension.Extension;
 import io.onlink.extension.HostParts;
 
-/** Hosts offer existing networks to the mesh, and one of them is the gateway of each. */
+/** Hosts offer existing networks (LANs) to the mesh. For each LAN, one of the offering hosts is the gateway. */
 public final class LanFeature implements Extension {
 
     @Override

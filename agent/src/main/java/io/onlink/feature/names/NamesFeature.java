@@ -33,7 +33,7 @@ public final class NamesFeature implements Extension {
     @Override
     public List<Ip> lookUp(AgentClient agent, String name) {
         String label = ServiceNames.withoutDomain(name);
-        // A workload's name has its host's name as a second label. Only DNS knows the workloads.
+        // A workload's name has the form workload.host, and only DNS knows it. Other names are not looked up here.
         if (ServiceNames.isName(label) || !Files.exists(ResolverFiles.APPLIED) || agent.knowsHost(name)) {
             return List.of();
         }

@@ -8,7 +8,7 @@ import io.onlink.extension.Extension;
 import io.onlink.extension.HostParts;
 import java.util.Optional;
 
-/** Hosts behind NAT learn their public address from the members, and keep their mappings open. */
+/** Hosts behind NAT learn their public address from other members, and keep their NAT mappings open. */
 public final class NatFeature implements Extension {
 
     @Override

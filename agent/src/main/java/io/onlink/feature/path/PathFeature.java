@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Probes measure the path to each peer, so that the agent can choose a carrier or a relay that passes. */
+/** Probes measure the path to each peer, so that the agent can choose a carrier or a relay that works. */
 public final class PathFeature implements Extension {
 
     @Override

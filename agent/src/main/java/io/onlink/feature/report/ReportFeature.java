@@ -8,7 +8,7 @@ import io.onlink.extension.Extension;
 import io.onlink.extension.HostParts;
 import io.onlink.feature.grants.GrantAdvice;
 
-/** The reports describe the core's members, seeds and addresses in the status and the metrics. */
+/** Adds what the core knows about members, seeds and addresses to the status and the metrics. */
 public final class ReportFeature implements Extension {
 
     @Override
