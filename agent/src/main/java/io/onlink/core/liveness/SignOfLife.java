@@ -27,17 +27,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the hosts of peers for a sign of life, on the underlay and through the tunnel at once. It runs on the thread of gossip.
+ * Sends liveness probes to the hosts of silent peers, on the underlay and through the tunnel at once. It runs on the
+ * gossip thread. One probe of one host is a {@link Question}.
  *
- * <p>A question begins as soon as gossip suspects a peer, so the result is there when gossip declares it dead. Each result
- * is used once: after a network fault ends, earlier silence means nothing.
+ * <p>A question begins as soon as gossip suspects a peer, so the result is ready when gossip declares the peer dead.
+ * Each result is used only once, because earlier silence means nothing after a network fault has ended.
  *
- * <p>A question counts only the time in which this process has run. Its clock advances in steps, and each step schedules the next one.
- * So a starved agent sends all its packets, and reads the answers, before it concludes anything.
+ * <p>A question counts only the time in which this process has run. Its clock advances in steps, and each step
+ * schedules the next one. So a starved agent sends all its packets, and reads the answers, before it concludes
+ * anything.
  */
 public final class SignOfLife implements Suspects {
 
-    /** Hosts that answer later than this are remembered for {@link #SLOW_NANOS}. */
+    /** A host that takes longer than this to answer counts as slow for {@link #SLOW_NANOS}, and gets more time. */
     private static final int SLOW_MILLIS = LATE_MILLIS / 2;
 
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -45,13 +47,13 @@ public final class SignOfLife implements Suspects {
     /** The maximum number of slow hosts remembered. The oldest is forgotten first. */
     static final int MAX_SLOW = 1024;
 
-    /** For how long after the end of a question its silence counts as the result. */
+    /** How long the result "no answer" stays usable if a question has ended before {@link #ask} needs it. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** After a step that takes this long, all that a question has seen is out of date. */
+    /** If two steps of a question are further apart than this, the process was paused, and the question fails. */
     private static final long FROZEN_NANOS = TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS);
 
-    /** The maximum number of hosts asked because of a suspicion. */
+    /** The maximum number of questions that are begun early, while gossip only suspects their peers. */
     static final int MAX_EARLY = 64;
 
     private record Slow(long at, long millis) {}
@@ -71,9 +73,10 @@ public final class SignOfLife implements Suspects {
     }
 
     /**
-     * Asks the peer's host, or takes over the open question to it. Any thread.
+     * Starts a liveness probe of the peer's host, or takes over a probe that has begun. Any thread may call this.
      *
-     * @param result called on the thread of gossip, in place of the one of an earlier call. {@link Reachability#LATE} can precede the result
+     * @param result gets the result on the gossip thread, and replaces the callback of an earlier call for this host.
+     *     It may get {@link Reachability#LATE} before the final result
      */
     public void ask(Advertisement advert, Consumer<Reachability> result) {
         io.execute(() -> {
@@ -99,10 +102,10 @@ public final class SignOfLife implements Suspects {
         private final CompletableFuture<GossipIo.Answer> other;
         private final List<CompletableFuture<Boolean>> tunnel = new ArrayList<>(1);
 
-        /** The underlay does not lead to a placeholder or to a relayed peer. A refusal there comes from a firewall on the way. */
+        /** Whether the peer is relayed or has a placeholder, so that an underlay refusal comes from a firewall. */
         private final boolean relayed;
 
-        /** Null until the result is needed. The question then goes on for as long as possible. */
+        /** Gets the result. Until {@link #ask} sets it, the question waits as long as possible for an answer. */
         private @Nullable Consumer<Reachability> listener;
 
         @Nullable
@@ -151,7 +154,10 @@ public final class SignOfLife implements Suspects {
             }
         }
 
-        /** Members of a busy mesh may not speak for seconds. So the one heard last is asked too, unless it is the peer. */
+        /**
+         * Also probes the member heard last, other than the peer, to learn whether this host is isolated. Listening is
+         * not enough, because the members of a busy mesh may be silent for seconds.
+         */
         private CompletableFuture<GossipIo.Answer> askAnother() {
             CompletableFuture<GossipIo.Answer> answer = hearing.latestBesides(place)
                     .map(contact -> io.connect(contact, millis -> {}))
@@ -216,7 +222,7 @@ public final class SignOfLife implements Suspects {
             return hearing.hasHeardSince(began) ? Reachability.UNKNOWN : Reachability.NOT_ASKED;
         }
 
-        /** Remembers how long this host takes. */
+        /** Remembers the host's answer time on the underlay if it was slow, and otherwise forgets it. */
         private void answered(long millis) {
             slow.remove(place);
             if (millis > SLOW_MILLIS) {
@@ -250,7 +256,7 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** A firewall or {@code icmp_ratelimit} can stop the answers to probes, so TCP connection attempts follow them. */
+    /** Probes through the tunnel, then also by TCP, as a firewall or {@code icmp_ratelimit} can stop the answers. */
     private CompletableFuture<Boolean> askThroughTunnel(Advertisement advert) {
         CompletableFuture<Boolean> answered = throughTunnel.probe(advert);
         throughTunnel.ends(advert).ifPresent(ends -> {
@@ -276,7 +282,10 @@ public final class SignOfLife implements Suspects {
         return new Contact(advert.nodeIp(), advert.gossipPort(), 0);
     }
 
-    /** How long the host there usually takes at most. That is longer if gossip is slow at present, or if the host was slow in the last minute. */
+    /**
+     * Returns the milliseconds within which the host at this address should answer. The time is longer if gossip is
+     * slow at present, or if the host was slow in the last minute.
+     */
     private int usualMillis(Contact place) {
         Slow known = slow.get(place);
         long own = known == null || io.now() - known.at > SLOW_NANOS ? 0 : 2 * known.millis;
@@ -284,7 +293,7 @@ public final class SignOfLife implements Suspects {
         return (int) Math.max(LATE_MILLIS, Math.min(needed, MOST_MILLIS));
     }
 
-    /** Gossip suspects the peer: asks its host now, unless that was done just before, or this host is cut off. */
+    /** Starts a liveness probe of a suspect's host, unless a recent probe exists or this host is isolated. */
     @Override
     public void suspected(Advertisement advert) {
         tidy();
@@ -293,7 +302,7 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** Keeps open questions and recent silence. An answer says nothing about the time after it. */
+    /** Drops the early questions that are stale or were answered: an answer does not show that a host still lives. */
     private void tidy() {
         early.values().removeIf(question -> {
             Reachability result = question.result;
@@ -315,7 +324,7 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** A network fault may have ended, so silence until now means nothing. */
+    /** Discards the silence seen so far, because a new member may mean that a network fault has ended. */
     @Override
     public void memberAppeared() {
         early.values().forEach(Question::cancel);

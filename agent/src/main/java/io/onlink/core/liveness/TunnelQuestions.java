@@ -5,7 +5,10 @@ import io.onlink.core.mesh.Advertisement;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The way to a peer's host through the tunnel. With the defaults, no host answers that way. Any thread. */
+/**
+ * Sends liveness probes to a peer's host through the tunnel. Any thread may call the methods. With the default methods,
+ * no host ever answers.
+ */
 public interface TunnelQuestions {
     TunnelQuestions NONE = new TunnelQuestions() {};
 
@@ -20,7 +23,7 @@ public interface TunnelQuestions {
         return new CompletableFuture<>();
     }
 
-    /** Empty if this host has no IPv4 route to the peer. */
+    /** Returns the tunnel addresses of this host and the peer, or empty if there is no IPv4 route to the peer. */
     default Optional<Ends> ends(Advertisement advert) {
         return Optional.empty();
     }

@@ -11,19 +11,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Push/pull sync (memberlist's {@code pushPull}): two members compare their member lists and exchange the differences.
  *
- * <p>Three messages: a {@link Message.Digest} with one hash for each bucket; {@link Message.Records} with all members in the
- * buckets that differ; and {@link Message.Records} with what the second lacked. A joining node starts with a sync. Later one
- * starts when an ack shows that the lists differ although gossip had time to finish. So a lost message is repaired after the
- * next ack.
+ * <p>A sync has three messages. The initiator sends a {@link Message.Digest} with one hash for each bucket of its
+ * {@link MemberList}. The other member answers with the {@link Message.Records} of the buckets that differ. The
+ * initiator sends back the records that this answer lacked.
+ *
+ * <p>A joining node starts with a sync. A later sync starts when an ack shows that the lists differ although gossip had
+ * time to finish. So a lost message is repaired after the next ack.
  */
 final class AntiEntropy {
-    /** The maximum number of bytes of members in one message; a larger answer is split. */
+    /** The maximum size of the member records in one message, in bytes. A larger answer is split. */
     static final int MAX_BYTES = 256 * 1024;
 
-    /** The maximum number of members that get an answer in one {@link Timing#SYNC_INTERVAL}, each one answer: it may be the full list. */
+    /** How many members get an answer per {@link Timing#SYNC_INTERVAL}. Each gets one, as it may be the full list. */
     static final int MAX_ANSWERED = 1024;
 
-    /** The maximum number of buckets that this node may send back; see {@link #bucketCredit}. */
+    /** The upper limit of {@link #bucketCredit}: eight full member lists. */
     private static final int MAX_CREDIT = 8 * MemberList.BUCKETS;
 
     private final MembershipRules membership;
@@ -39,7 +41,7 @@ final class AntiEntropy {
 
     private boolean complete;
 
-    /** When another member first sent its full list, or last sent one with members unknown here. */
+    /** When the first answer to a sync arrived, or when a later answer last added members to the list. */
     private long lastGrowthAt = Timing.NEVER;
 
     private long lastSyncAt;
@@ -52,17 +54,17 @@ final class AntiEntropy {
         this.lastSyncAt = now - Timing.SYNC_INTERVAL;
     }
 
-    /** Whether this node knows all members: a member with a complete list has sent it, or there is none to ask. */
+    /** Returns whether this node knows all members: it has received a complete list, or has nobody to ask. */
     boolean isComplete() {
         return complete;
     }
 
-    /** There is no other member to ask: this node's list is complete. */
+    /** Marks this node's member list as complete, because there is no other member to ask. */
     void setComplete() {
         complete = true;
     }
 
-    /** An ack contains the hash of the sender's list: starts a sync if it has differed for long enough. */
+    /** Compares the member list's hash with the hash from an ack, and starts a sync if they differ for too long. */
     void compareHash(long now, Contact other, long hash) {
         // In a mesh that starts all at once, no member has a complete list to send. Do not wait for one for ever.
         complete |= lastGrowthAt != Timing.NEVER
@@ -79,7 +81,8 @@ final class AntiEntropy {
         differentSince = differentSince == Timing.NEVER ? now : differentSince;
         boolean quiet = now - membership.changedAt() >= Timing.QUIET;
         if (membership.health.overload.isHeavy()) {
-            // Syncs then do the work of gossip rounds. Along the ring, news would take too many steps.
+            // Under heavy overload, syncs replace gossip rounds. They go to random members, because news would take too
+            // many steps along the ring of probes.
             long self = membership.self().boot();
             membership.members.random(1, self, self, random).forEach(member -> sync(now, member.contact()));
         } else if (quiet || now - differentSince >= Timing.MAX_DIFFERENT) {
@@ -110,7 +113,7 @@ final class AntiEntropy {
         outbox.send(to, new Message.Digest(membership.self(), buckets, hashes));
     }
 
-    /** Adds the sender, and answers with the buckets that differ. */
+    /** Handles the first message of a sync: adds its sender as a member, and sends it the buckets that differ. */
     void receiveDigest(long now, Contact from, Message.Digest digest) {
         if (digest.self().boot() != from.boot()) {
             return;
@@ -119,7 +122,8 @@ final class AntiEntropy {
         Member sender = membership.members.get(from.boot());
         Contact address = sender == null ? digest.self().contact() : sender.contact();
         if (mayAnswer(now, from.boot())) {
-            // Always the sender's own bucket: if it is dead here, it has to learn that, and no hash shows it.
+            // Always include the sender's bucket. The sender must learn if it was declared dead, and no hash shows
+            // that.
             sendBuckets(now, address, differingBuckets(digest) | 1L << MemberList.bucket(from.boot()));
         }
         if (!complete) {
@@ -143,7 +147,7 @@ final class AntiEntropy {
         return answeredAt.size() < MAX_ANSWERED && answeredAt.putIfAbsent(boot, now) == null;
     }
 
-    /** Sends these buckets. No bucket is split over two messages, so that the receiver can answer each message by itself. */
+    /** Sends the buckets in {@code mask}, each within one message, so that each message can be answered alone. */
     private void sendBuckets(long now, Contact to, long mask) {
         long messageMask = 0;
         int messageBytes = 0;
@@ -181,7 +185,7 @@ final class AntiEntropy {
         return bytes <= MAX_BYTES && members <= Message.MAX_MEMBERS;
     }
 
-    /** Only forged members can make a bucket too large for one message. It is sent in parts, and no answer is asked for. */
+    /** Sends an oversized bucket in parts, and asks for no answer. Only forged members make a bucket so large. */
     private void sendLargeBucket(Contact to, long bit, List<Member> members) {
         int perMessage = MAX_BYTES / Member.MAX_SIZE;
         for (int from = 0; from < members.size(); from += perMessage) {
@@ -190,7 +194,7 @@ final class AntiEntropy {
         }
     }
 
-    /** Applies what another member knows, and sends back what it lacks if it asks for that. */
+    /** Merges the records of a sync. If the sender asks for it, sends back the records that the sender lacks. */
     void receiveRecords(long now, Contact from, Message.Records records) {
         int before = membership.members.size();
         // What a joining node learns from its first sync is known to all others: no need to broadcast it.
@@ -211,7 +215,7 @@ final class AntiEntropy {
         }
     }
 
-    /** What this node knows in these buckets and the sender does not. */
+    /** Returns this node's records in the message's buckets that the message lacks, or has in an older version. */
     private List<Member> lackingElsewhere(long now, Message.Records records) {
         Map<Long, Member> theirs = new HashMap<>();
         records.members().forEach(member -> theirs.put(member.boot(), member));

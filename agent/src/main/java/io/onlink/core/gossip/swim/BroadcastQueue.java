@@ -14,18 +14,18 @@ import java.util.function.Predicate;
  * {@code TransmitLimitedQueue}). The queue stores boot ids only: what is sent is what is known about the member at that time.
  */
 final class BroadcastQueue {
-    /** Bytes of updates in one datagram: 1400 less the headers, the encryption and the message's own fields. */
+    /** The bytes left for updates in a datagram of 1400, after headers, encryption and the message's own fields. */
     static final int MAX_BYTES = 1200;
 
     /** An update is urgent until it has been sent this often: two gossip rounds. */
     private static final int URGENT_TRANSMITS = 2 * GossipRounds.FANOUT;
 
-    /** Upper bound of the transmit limit, reached at 10,000 members. */
+    /** The upper bound of {@link #transmitLimit}, which is reached at 10,000 members. */
     private static final int MAX_TRANSMITS = 20;
 
     private final MemberList members;
 
-    /** The queue by number of transmits so far: boot ids at each index, the oldest first. */
+    /** At index n, the boot ids of the updates that were sent n times so far, the oldest first. */
     private final List<Set<Long>> byTransmits = new ArrayList<>();
 
     private int size;
@@ -54,7 +54,6 @@ final class BroadcastQueue {
         }
     }
 
-    /** Number of queued updates. */
     int size() {
         return size;
     }
@@ -63,7 +62,7 @@ final class BroadcastQueue {
         return size == 0;
     }
 
-    /** Whether an update has been sent to few members so far. */
+    /** Returns whether any queued update has been sent fewer than {@link #URGENT_TRANSMITS} times. */
     boolean isUrgent() {
         for (int transmits = 0; transmits < URGENT_TRANSMITS; transmits++) {
             if (!byTransmits.get(transmits).isEmpty()) {
@@ -73,12 +72,12 @@ final class BroadcastQueue {
         return false;
     }
 
-    /** How often each member sends an update, 4 log10(N + 1): after that nearly all have received it. */
+    /** Returns how often to send each update: 4 log10(N + 1) times for N members, which reaches nearly all. */
     private int transmitLimit() {
         return Math.min(MAX_TRANSMITS, 4 * (int) Math.ceil(Math.log10(members.size() + 1)));
     }
 
-    /** As many updates as fit into one datagram. Each counts as sent once more. */
+    /** Returns as many updates as fit into one datagram, and counts each of them as sent once more. */
     List<Member> take() {
         if (isEmpty()) {
             return List.of();

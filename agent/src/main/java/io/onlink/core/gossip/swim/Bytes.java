@@ -6,10 +6,9 @@ import java.util.Arrays;
 
 /** An immutable byte string, compared by content. */
 public final class Bytes {
-    /** No bytes. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
-    /** Length of a leave token and of its commitment, in bytes. */
+    /** The length in bytes of a leave token, the secret that proves a leave, and of its {@link #commitment}. */
     public static final int TOKEN_LENGTH = 16;
 
     private final byte[] content;
@@ -24,7 +23,7 @@ public final class Bytes {
         this.hash = h;
     }
 
-    /** A copy of these bytes. */
+    /** Returns a byte string that holds a copy of the array. */
     public static Bytes of(byte[] bytes) {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
     }
@@ -34,7 +33,6 @@ public final class Bytes {
         return content.clone();
     }
 
-    /** The length in bytes. */
     public int size() {
         return content.length;
     }
@@ -45,8 +43,8 @@ public final class Bytes {
     }
 
     /**
-     * The commitment to this leave token: the first {@value #TOKEN_LENGTH} bytes of its SHA-256. Every member can check a
-     * token against it, but cannot compute the token from it.
+     * Treats these bytes as a leave token, and returns its commitment: the first {@value #TOKEN_LENGTH} bytes of its
+     * SHA-256. Every member can check a token against the commitment, but cannot compute the token from it.
      */
     Bytes commitment() {
         try {

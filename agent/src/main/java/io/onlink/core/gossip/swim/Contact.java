@@ -10,7 +10,7 @@ import io.onlink.base.inet.Ipv4;
  * @param boot boot id: a random number for each run of an agent; 0 for any run at this address
  */
 public record Contact(Ipv4 ip, int port, long boot) {
-    /** The same address, for any run. */
+    /** Returns this address and port with the boot id 0, which stands for any run of the agent. */
     public Contact anyBoot() {
         return boot == 0 ? this : new Contact(ip, port, 0);
     }

@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
 /**
- * The protocol's counters. The protocol's thread writes them, any thread may read them. The names of the constants, in lower
- * case, are metric labels.
+ * The counters of the membership protocol. The gossip thread writes them, and any thread may read them. The names of
+ * the enum constants, in lower case, are metric labels.
  */
 public final class Counts {
     /** What happened to a member. */
     public enum Event {
-        /** It changed its payload. */
+        /** The member changed its payload, which is its advertisement. */
         UPDATE,
-        /** It refuted a suspicion. */
+        /** The member refuted a suspicion. */
         REFUTE
     }
 
@@ -26,7 +26,7 @@ public final class Counts {
         DIRECT,
         /** The target answered a helper. */
         INDIRECT,
-        /** The target answered neither. */
+        /** The target answered neither this node nor a helper in time. */
         TIMEOUT
     }
 
@@ -43,7 +43,7 @@ public final class Counts {
     private volatile int queuedBroadcasts;
     private volatile int suspects;
 
-    /** One counter for each constant. The map never changes, so any thread may read it. */
+    /** Creates one counter for each enum constant. The map never changes, so any thread may read it. */
     private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
         Map<E, LongAdder> made = new EnumMap<>(type);
         for (E one : type.getEnumConstants()) {
@@ -71,12 +71,12 @@ public final class Counts {
         (success ? successfulJoinAttempts : failedJoinAttempts).increment();
     }
 
-    /** Round trip of a probe that was answered after a single ping, in nanoseconds. */
+    /** Tells the listener the round-trip time, in nanoseconds, of a probe that needed only one ping. */
     void roundTrip(long nanos) {
         roundTripListener.accept(nanos);
     }
 
-    /** Sets the listener that gets each round trip in nanoseconds, on the protocol's thread. */
+    /** Sets the listener that gets each measured round-trip time, in nanoseconds, on the gossip thread. */
     public void onRoundTrip(LongConsumer listener) {
         roundTripListener = listener;
     }
@@ -98,49 +98,49 @@ public final class Counts {
         suspects = suspected;
     }
 
-    /** How late the protocol's thread runs. */
+    /** Returns the record of how late the gossip thread has recently woken for its timers. */
     public Lag lag() {
         return lag;
     }
 
-    /** Local health score: 0, healthy, to {@value LocalHealth#WORST}. */
+    /** Returns the {@link LocalHealth} score, from 0 (healthy) to {@value LocalHealth#WORST}. */
     public int health() {
         return health;
     }
 
-    /** Membership updates in the broadcast queue. */
+    /** Returns the number of membership updates in the broadcast queue. */
     public int queuedBroadcasts() {
         return queuedBroadcasts;
     }
 
-    /** Members that are suspected now. */
+    /** Returns the number of members that are currently suspected. */
     public int suspects() {
         return suspects;
     }
 
-    /** Member events by kind, such as {@code update}. */
+    /** Returns the count of each {@link Event}, by its name in lower case, such as {@code update}. */
     public Map<String, Long> events() {
         return byName(events, "");
     }
 
-    /** Probes by result, such as {@code direct}. */
+    /** Returns the number of probes with each {@link Probe} result, by its name, such as {@code direct}. */
     public Map<String, Long> probes() {
         return byName(probes, "");
     }
 
-    /** Finished attempts to join through a seed: {@code ok} if a member was then known there, else {@code error}. */
+    /** Returns the counts of finished join attempts: {@code ok} if the seed became a member, else {@code error}. */
     public Map<String, Long> joinAttempts() {
         return Map.of("ok", successfulJoinAttempts.sum(), "error", failedJoinAttempts.sum());
     }
 
-    /** Messages by direction and kind, such as {@code receive/ping}. */
+    /** Returns the number of messages for each direction and kind, such as {@code receive/ping}. */
     public Map<String, Long> messages() {
         Map<String, Long> all = byName(received, "receive/");
         all.putAll(byName(sent, "transmit/"));
         return all;
     }
 
-    /** Sent bytes by kind of message, before encryption and framing. */
+    /** Returns the bytes sent for each kind of message, counted before encryption and framing. */
     public Map<String, Long> bytes() {
         return byName(sentBytes, "");
     }

@@ -23,10 +23,10 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 final class FailureDetector {
-    /** Members that are asked to ping a silent one: SWIM's k. */
+    /** The number of members that are asked to ping a target that does not answer: SWIM's k. */
     static final int HELPERS = 3;
 
-    /** The maximum number of members probed at one time when one after the other is silent. */
+    /** The maximum number of successors on the ring to probe in one period, if several in a row do not answer. */
     private static final int MAX_TARGETS = 8;
 
     /** The maximum number of ping requests of other members that await an ack. */
@@ -66,7 +66,7 @@ final class FailureDetector {
         }
     }
 
-    /** A ping that this node has sent as a helper. */
+    /** A ping that this node has sent as a helper. The target's ack is passed on to {@code requester}. */
     private record Relay(Contact requester, int seq, long target, long nackAt) {}
 
     private final MembershipRules membership;
@@ -77,7 +77,7 @@ final class FailureDetector {
     private final RoundTrips roundTrips = new RoundTrips();
     private int lastSeq;
 
-    /** Members to probe in the next period: 1, and twice as many after each one that is silent. */
+    /** How many members to probe per period. It doubles with each silent target, and an ack resets it to 1. */
     private int targets = 1;
 
     /** Whether this process was paused since the last period began. */
@@ -97,7 +97,7 @@ final class FailureDetector {
         this.nextVerifyAt = now;
     }
 
-    /** This process was paused for {@code nanos}: answers may be waiting to be read. */
+    /** Extends the open probes after a pause of this process for {@code nanos}, because acks may be unread. */
     void postpone(long nanos) {
         probes.values().forEach(probe -> probe.postpone(nanos + Timing.CATCH_UP));
         relays.clear();
@@ -117,7 +117,7 @@ final class FailureDetector {
         startPeriod(now);
     }
 
-    /** Probes without any ack in time: their targets become suspects. */
+    /** Ends the probes that got no ack in time, and makes their targets suspects. */
     private void failProbes(long now) {
         List<Member> silent = new ArrayList<>();
         for (Iterator<Probe> it = probes.values().iterator(); it.hasNext(); ) {
@@ -127,7 +127,7 @@ final class FailureDetector {
                 silent.add(probe.target);
                 membership.counts.count(Counts.Probe.TIMEOUT);
                 if (lastHeardAt - probe.startedAt < 0) {
-                    // No message from any member since, not even a nack: this node is the likely cause.
+                    // Not even a nack has arrived since the probe began, so this node is the likely cause.
                     membership.health.worse();
                 }
             }
@@ -135,7 +135,7 @@ final class FailureDetector {
         silent.forEach(target -> membership.suspectUnanswered(now, target.boot()));
     }
 
-    /** Resends the ping, for a datagram may be lost, and after {@link Timing#PROBE_TIMEOUT} asks helpers. */
+    /** Resends a probe's ping in case it was lost, and asks helpers after {@link Timing#PROBE_TIMEOUT}. */
     private void repeat(long now, int seq, Probe probe) {
         if (Timing.due(probe.resendAt, now)) {
             probe.resendAt = now + membership.health.scaled(Timing.PING_RESEND);
@@ -150,8 +150,8 @@ final class FailureDetector {
 
     private void askHelpers(long now, int seq, Probe probe) {
         if (!stalled) {
-            // Probe the members behind the silent one at once. Not after a pause: more work would make this node even
-            // later.
+            // Probe the silent target's successors on the ring at once. After a pause of this process, that extra work
+            // would only make this node even later.
             targets = Math.min(MAX_TARGETS, 2 * targets);
             nextPeriodAt = now;
         }
@@ -192,7 +192,7 @@ final class FailureDetector {
         due.forEach(boot -> membership.suspectUnanswered(now, boot));
     }
 
-    /** A member that is pinged with a record of itself answers with its current one. */
+    /** Pings each member that has a doubtful record with that record. The member's ack carries the true record. */
     private void verifyRecords(long now) {
         if (membership.hasToVerify() && Timing.due(nextVerifyAt, now)) {
             nextVerifyAt = now + Timing.VERIFY;
@@ -206,7 +206,7 @@ final class FailureDetector {
         if (!Timing.due(nextPeriodAt, now) || membership.isAlone()) {
             return;
         }
-        // Not as long as the timeouts under overload: acks show which member lists need a sync.
+        // Overload stretches the period less than the timeouts, because acks show which member lists need a sync.
         nextPeriodAt = now
                 + Math.max(Timing.PROBE_INTERVAL * (membership.health.score() + 1), membership.health.overload.delay());
         stalled = false;
@@ -220,7 +220,7 @@ final class FailureDetector {
             skip.add(target.boot());
             startProbe(now, target);
         }
-        // A member that is known to this node alone has no predecessor that would probe it.
+        // Also probe unconfirmed members. If only this node still lists a member, no other node would probe it.
         for (long boot : membership.unconfirmed.takeDue(now, MAX_TARGETS)) {
             Member target = membership.members.get(boot);
             if (target != null && target.state() == State.ALIVE && skip.add(boot)) {
@@ -235,7 +235,7 @@ final class FailureDetector {
         outbox.send(target.contact(), new Message.Ping(lastSeq, membership.broadcasts.take()));
     }
 
-    /** A message has arrived, from any member. */
+    /** Notes that a message has arrived from some member, which shows that this node is not isolated. */
     void heard(long now) {
         lastHeardAt = now;
     }
@@ -244,7 +244,10 @@ final class FailureDetector {
         outbox.send(from, new Message.Ack(ping.seq(), membership.members.hash(), newsFor(from, ping)));
     }
 
-    /** Usually queued broadcasts; but what concerns the sender's ping or the sender itself goes first, and alone. */
+    /**
+     * Chooses the updates for an ack. If the ping has news about this node, returns only this node's record. If the
+     * sender was declared dead, returns only the sender's record. Otherwise returns queued broadcasts.
+     */
     private List<Member> newsFor(Contact from, Message.Ping ping) {
         Member self = membership.self();
         if (!ping.news().isEmpty() && ping.news().stream().anyMatch(member -> member.boot() == self.boot())) {
@@ -290,12 +293,12 @@ final class FailureDetector {
         }
     }
 
-    /** See {@link RoundTrips#responseTimeout}. */
+    /** Returns how long an ack can take at present, in nanoseconds. See {@link RoundTrips#responseTimeout}. */
     long responseTimeout() {
         return roundTrips.responseTimeout();
     }
 
-    /** When {@link #tick} has something to do. */
+    /** Returns the time at which {@link #tick} next has work, or {@link Timing#NEVER}. */
     long deadline() {
         long next = membership.isAlone() ? Timing.NEVER : nextPeriodAt;
         next = membership.hasToVerify() ? Timing.earlier(next, nextVerifyAt) : next;

@@ -6,8 +6,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * This class periodically sends queued membership updates to a few random members, as HashiCorp's memberlist does. The
- * original SWIM protocol only piggybacks updates on pings and acks.
+ * Periodically sends queued membership updates to a few random members, as HashiCorp's memberlist does. The original
+ * SWIM protocol only piggybacks updates on pings and acks.
  */
 final class GossipRounds {
     /** This many members receive updates in one round. */

@@ -3,8 +3,8 @@ package io.onlink.core.gossip.swim;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The longest recent delay of a loop. It is reported for 30 to 60 seconds, so that every scrape of the metrics sees it.
- * Thread-safe. Times are nanoseconds of one monotonic clock.
+ * Records how late a thread has recently woken for its timers. The longest delay is reported for 30 to 60 seconds, so
+ * that every scrape of the metrics sees it. The class is thread-safe. Times are nanoseconds of one monotonic clock.
  */
 public final class Lag {
     private static final long WINDOW = TimeUnit.SECONDS.toNanos(30);
@@ -13,13 +13,13 @@ public final class Lag {
     private long worst;
     private long worstBefore;
 
-    /** The loop woke at {@code now}, {@code nanos} later than planned. A negative delay counts as 0. */
+    /** Records that the thread woke {@code nanos} later than planned. A negative delay counts as 0. */
     public synchronized void late(long now, long nanos) {
         advance(now);
         worst = Math.max(worst, nanos);
     }
 
-    /** The longest delay of this window and the one before, in nanoseconds. */
+    /** Returns the longest delay in the current and the previous window of 30 seconds, in nanoseconds. */
     public synchronized long worst(long now) {
         advance(now);
         return Math.max(worst, worstBefore);

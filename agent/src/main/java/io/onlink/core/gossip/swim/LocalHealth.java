@@ -9,10 +9,10 @@ package io.onlink.core.gossip.swim;
  * <p>The time between its probes grows too. Otherwise many starved agents keep each other busy with probes.
  */
 final class LocalHealth {
-    /** Highest score. */
+    /** The score of the least healthy node. A healthy node has the score 0. */
     static final int WORST = 4;
 
-    /** Factor of timeouts at the highest overload. */
+    /** The factor by which timeouts grow at the highest {@link Overload}. */
     private static final double OVERLOADED = 10;
 
     final Overload overload = new Overload();
@@ -27,12 +27,12 @@ final class LocalHealth {
         score = Math.min(WORST, score + 1);
     }
 
-    /** The timeout multiplied by 1 to {@value #WORST} + 1, or by up to {@value #OVERLOADED} under overload. */
+    /** Returns a timeout multiplied by the score plus one, or by up to {@value #OVERLOADED} under overload. */
     long scaled(long nanos) {
         return Math.max(nanos * (score + 1), (long) (nanos * OVERLOADED * overload.delay() / Overload.MAX_DELAY));
     }
 
-    /** From 0, healthy, to {@value #WORST}. */
+    /** Returns the score, from 0 (healthy) to {@value #WORST}. */
     int score() {
         return score;
     }

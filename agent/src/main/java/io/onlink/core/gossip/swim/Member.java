@@ -3,21 +3,21 @@ package io.onlink.core.gossip.swim;
 import java.util.List;
 
 /**
- * What one node knows about one member. Members are also sent in this form.
+ * One node's record of one member, which messages also carry. The record of a suspect or dead member has a short form
+ * without payload and proof.
  *
- * @param contact its address and boot id; the boot id is never 0
- * @param incarnation version of the record within one boot id, 0 to {@value #MAX_INCARNATION}; only the member itself raises
- *     it (SWIM section 4.2)
- * @param state its state
- * @param payload its application data, at most {@value #MAX_PAYLOAD} bytes; empty in the short form
- * @param proof the leave token of a member that has left, otherwise the commitment to that token; empty in the short form
- * @param accusers boot ids of the members whose probes of a suspect have failed, at most {@value #MAX_ACCUSERS}
+ * @param contact the member's address and boot id, which is never 0
+ * @param incarnation the version of the record within one boot id, 0 to {@value #MAX_INCARNATION}. Only the member
+ *     itself raises it (SWIM section 4.2)
+ * @param payload the member's encoded advertisement, at most {@value #MAX_PAYLOAD} bytes
+ * @param proof the secret leave token if the member has left, otherwise that token's {@link Bytes#commitment}
+ * @param accusers boot ids of the members whose probes of this suspect have failed, at most {@value #MAX_ACCUSERS}
  */
 public record Member(Contact contact, long incarnation, State state, Bytes payload, Bytes proof, List<Long> accusers) {
     /** Longest payload, in bytes. */
     public static final int MAX_PAYLOAD = 1024;
 
-    /** Highest incarnation. Forged records raise a member's incarnation in small steps only, and never get this far. */
+    /** The highest valid incarnation. Forged records raise an incarnation only in small steps, and never this far. */
     public static final long MAX_INCARNATION = 1L << 48;
 
     /** The maximum number of accusers in one record. */
@@ -48,29 +48,28 @@ public record Member(Contact contact, long incarnation, State state, Bytes paylo
         accusers = List.copyOf(accusers);
     }
 
-    /** Its boot id. */
     public long boot() {
         return contact.boot();
     }
 
-    /** Whether this is the short form, without payload and proof, for receivers that know both. */
+    /** Returns whether this record has the short form, which omits the payload and proof that receivers know. */
     boolean isBrief() {
         return proof.size() == 0;
     }
 
-    /** The same member in another state. */
+    /** Returns a copy of this record with the state {@code other} and the accusers {@code by}. */
     Member withState(State other, List<Long> by) {
         return new Member(contact, incarnation, other, payload, proof, by);
     }
 
-    /** The form in which it is broadcast: suspects and dead members in short form. */
+    /** Returns this record for a broadcast: without payload and proof if the member is suspect or dead. */
     Member forBroadcast() {
         return state == State.SUSPECT || state == State.DEAD
                 ? new Member(contact, incarnation, state, Bytes.EMPTY, Bytes.EMPTY, accusers)
                 : this;
     }
 
-    /** The form for a receiver that may not know the member: only dead members in short form. */
+    /** Returns this record for a receiver that may not know the member. Only dead members omit payload and proof. */
     Member forSync() {
         return state == State.DEAD ? forBroadcast() : this;
     }
@@ -82,7 +81,7 @@ public record Member(Contact contact, long incarnation, State state, Bytes paylo
         return Hash64.of(contact.boot() ^ Hash64.of(address ^ content));
     }
 
-    /** Upper bound of its encoded size, in bytes. */
+    /** Returns an upper bound of this record's encoded size, in bytes. */
     int size() {
         return FIELDS + payload.size() + proof.size() + 8 * accusers.size();
     }

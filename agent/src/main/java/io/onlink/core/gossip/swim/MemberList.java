@@ -14,25 +14,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All present members, this node included, the tombstones of former ones, and the addresses of lost ones.
+ * Stores all present (alive or suspect) members including this node, the tombstones of dead and departed members, and
+ * the addresses at which members were lost.
  *
- * <p>The list is divided into buckets by boot id. Each has a hash, the sum of its members' fingerprints, so that two nodes
- * can find the differences between their lists without sending them. Tombstones are in no hash.
+ * <p>The list is divided into buckets by boot id. Each has a hash, the sum of its members' fingerprints, so that two
+ * nodes can find the differences between their lists without sending them. The hashes do not cover tombstones.
  */
 final class MemberList {
     /** Number of buckets; a set of buckets is a bit mask in a {@code long}. */
     static final int BUCKETS = 64;
 
-    /** The maximum number of present members; further ones are ignored. It is more than get routes, so that the first ones too many are told why. */
+    /**
+     * The maximum number of present members. Further members are ignored. The limit is above the number of hosts that
+     * get routes, so that the first surplus hosts can be told why they are refused.
+     */
     static final int MAX_MEMBERS = 12_000;
 
     /** The maximum number of bytes of all payloads together; updates beyond it are ignored. */
     static final int MAX_PAYLOADS = 4 << 20;
 
     /**
-     * With this many runs of an agent known at one address, further ones are not added if they are already suspects. Every
-     * member that has just started gives a suspect its full timeout again. So in a mesh whose agents all crash soon after
-     * their start, former runs would pile up.
+     * Once this many runs are known at one address, a further run is not added if it is already a suspect. Every member
+     * that has just started gives a suspect its full timeout again. So without this limit, former runs would pile up in
+     * a mesh whose agents all crash soon after their start.
      */
     static final int MAX_RUNS = 4;
 
@@ -58,18 +62,18 @@ final class MemberList {
     }
 
     /**
-     * A former member.
+     * What is remembered of a dead or departed member.
      *
-     * @param since when it was declared dead, or left
-     * @param confirmedIncarnation see {@link #confirmedIncarnation}
-     * @param commitmentConfirmed see {@link #isCommitmentConfirmed}
+     * @param since when the member was declared dead, or left
+     * @param confirmedIncarnation the highest incarnation that was heard from the member itself
+     * @param commitmentConfirmed whether the commitment to its leave token was heard from the member itself
      */
     record Tombstone(Member member, long since, long confirmedIncarnation, boolean commitmentConfirmed) {}
 
     private final Map<Long, Entry> entries = new HashMap<>();
     private final List<Member> present = new ArrayList<>();
 
-    /** Present members by the hash of their boot id. */
+    /** The present members, ordered by the hash of their boot id. Each member probes its successor on this ring. */
     private final TreeMap<Long, Member> ring = new TreeMap<>();
 
     /** How many present members there are at each address; more than one if agents have restarted there. */
@@ -85,7 +89,7 @@ final class MemberList {
         return (int) (Hash64.of(~boot) & BUCKETS - 1);
     }
 
-    /** What is known about that boot id: a present member or a tombstone. */
+    /** Returns the record of the present member or the tombstone with this boot id, or null if there is neither. */
     @Nullable
     Member get(long boot) {
         Entry entry = entries.get(boot);
@@ -93,7 +97,6 @@ final class MemberList {
         return entry != null ? entry.member : tombstone != null ? tombstone.member : null;
     }
 
-    /** The tombstone of that boot id, if it has one. */
     @Nullable
     Tombstone tombstone(long boot) {
         return tombstones.get(boot);
@@ -106,14 +109,14 @@ final class MemberList {
         return entry != null ? entry.confirmedIncarnation : tombstone != null ? tombstone.confirmedIncarnation : 0;
     }
 
-    /** Whether this node has heard the stored commitment from the member itself, and not only from others. */
+    /** Returns whether the member itself, not only others, has sent the stored commitment to its leave token. */
     boolean isCommitmentConfirmed(long boot) {
         Entry entry = entries.get(boot);
         Tombstone tombstone = tombstones.get(boot);
         return entry != null ? entry.commitmentConfirmed : tombstone != null && tombstone.commitmentConfirmed;
     }
 
-    /** This record came from the member itself. */
+    /** Notes that a member has sent its own record, which confirms the record's incarnation and commitment. */
     void confirm(Member own) {
         Entry entry = entries.get(own.boot());
         if (entry != null) {
@@ -122,7 +125,7 @@ final class MemberList {
         }
     }
 
-    /** Whether the limits allow this record, in place of the one that is stored. */
+    /** Returns whether this record can be added, or replace the member's stored record, within the size limits. */
     boolean hasRoomFor(Member member) {
         Entry entry = entries.get(member.boot());
         int before = entry == null ? 0 : entry.member.payload().size();
@@ -143,7 +146,7 @@ final class MemberList {
                 && addresses.getOrDefault(heard.contact().anyBoot(), 0) >= MAX_RUNS;
     }
 
-    /** Stores this record in place of the former one. */
+    /** Adds or replaces a member's record. The record of a dead or departed member becomes a tombstone. */
     void put(Member member, long now) {
         Entry entry = entries.get(member.boot());
         long confirmedIncarnation = confirmedIncarnation(member.boot());
@@ -199,7 +202,7 @@ final class MemberList {
         }
     }
 
-    /** A member was at this address, and has been lost since that time. Ignored if a member is present there. */
+    /** Remembers the address of a lost member as a rejoin target, unless a member is present at that address. */
     void addLost(Contact address, long since) {
         if (!isPresentAt(address)) {
             lost.put(address.anyBoot(), since);
@@ -223,16 +226,16 @@ final class MemberList {
     }
 
     /**
-     * Addresses of members that were declared dead, and since when. They outlive the tombstones, because a network partition
-     * can last for days.
+     * Returns the addresses of members that were declared dead, each with the time of that loss. These entries outlive
+     * the tombstones, because a network partition can last for days.
      */
     Map<Contact, Long> lost() {
         return lost;
     }
 
     /**
-     * Addresses of present members, followed by those of the latest lost ones: at most {@value #MAX_LOST}, each once. Neither kind
-     * displaces the other from its half.
+     * Returns at most {@value #MAX_LOST} distinct addresses: those of present members, then those of the most recently
+     * lost members. If there are too many, each of the two groups is guaranteed half of the places.
      */
     List<Contact> rejoinTargets() {
         int ofLost = Math.min(lost.size(), MAX_LOST - Math.min(addresses.size(), MAX_LOST / 2));
@@ -242,12 +245,12 @@ final class MemberList {
                 .toList();
     }
 
-    /** Equal on all nodes that know the same present members. */
+    /** Returns the hash of the whole list. It is equal on all nodes that know the same present members. */
     long hash() {
         return hash;
     }
 
-    /** The hash of one bucket. */
+    /** Returns the sum of the fingerprints of the present members in one bucket. */
     long hash(int bucket) {
         return bucketHashes[bucket];
     }
@@ -257,7 +260,7 @@ final class MemberList {
         return present.size();
     }
 
-    /** The present members, this node included; changes with this list. */
+    /** Returns the present members, including this node. The result is not a copy, so it shows later changes. */
     List<Member> present() {
         return present;
     }
@@ -267,8 +270,8 @@ final class MemberList {
     }
 
     /**
-     * The last {@value #MAX_LEFT} members that have left since then. A member whose next run is present is left out:
-     * a receiver that hears of the leave before it hears of the new run would remove the routes for a moment.
+     * Returns the last {@value #MAX_LEFT} members that have left since the given time. A member whose next run is
+     * present is omitted: a receiver that hears of the leave before the new run would briefly remove the routes.
      */
     List<Member> leftSince(long since) {
         List<Member> left = tombstones.values().stream()
@@ -283,7 +286,7 @@ final class MemberList {
         return addresses.containsKey(address.anyBoot());
     }
 
-    /** All members and tombstones in these buckets, by bucket. */
+    /** Returns the members and tombstones in the buckets whose bits are set in {@code mask}, by bucket. */
     SortedMap<Integer, List<Member>> inBuckets(long mask) {
         SortedMap<Integer, List<Member>> found = new TreeMap<>();
         Stream.concat(present.stream(), tombstones.values().stream().map(Tombstone::member))
@@ -330,8 +333,8 @@ final class MemberList {
     }
 
     /**
-     * Random members, each once, without these two. Usually {@code count}; all others if there are at most two more, and
-     * sometimes fewer.
+     * Returns {@code count} distinct random members, except those with the boot ids {@code self} and {@code other}.
+     * Random draws can yield fewer. A list of at most {@code count + 2} members yields all except these two.
      */
     List<Member> random(int count, long self, long other, RandomGenerator random) {
         if (present.size() <= count + 2) {

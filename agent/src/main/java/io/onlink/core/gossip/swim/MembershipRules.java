@@ -11,23 +11,24 @@ import org.jspecify.annotations.Nullable;
  * This node's knowledge of the mesh, and the rules by which received records change it (SWIM section 4.2; memberlist's
  * {@code aliveNode}, {@code suspectNode}, {@code deadNode}).
  *
- * <p>Between two records of one boot id, the higher incarnation wins. No received record removes a member at once: a report
- * that it is suspect or dead starts a suspicion here, and the member has that time to refute it. The exceptions are a leave
- * with the member's token, and {@link #end}. SWIM trusts all members; these rules also limit what a member can achieve with forged records.
+ * <p>Between two records of one boot id, the higher incarnation wins. A report that a member is suspect or dead only
+ * starts a suspicion on this node, which the member can refute. Only a leave with the member's secret token, and {@link
+ * #end}, remove a member at once. SWIM trusts all members, but these rules also limit the harm of forged records.
  *
- * <p>If two members report different commitments for a third member, this node asks that member itself.
+ * <p>Each member publishes a {@link Bytes#commitment} to its leave token. If two members report different commitments
+ * for a third member, this node asks the third member itself.
  */
 final class MembershipRules {
     /**
-     * A record from another member is accepted up to this many incarnations above what the member itself has sent. The
-     * member refutes everything that can be accepted, and need not use up its incarnations for anything else.
+     * A second-hand record is accepted up to this many incarnations above the highest that its member has sent itself.
+     * So the member must refute only records within this range, and forged records cannot use up its incarnations.
      */
     static final long MAX_INCARNATION_STEP = 1L << 10;
 
-    /** The maximum number of members to verify at one time. Others are added when a doubtful record about them arrives again. */
+    /** The limit of members that await {@link #verify}. Others are added when their doubtful record arrives again. */
     private static final int MAX_TO_VERIFY = 16;
 
-    /** The maximum number of returned members to remember; beyond it the oldest are not told which members have left. */
+    /** The maximum size of {@link #returned}. A member that is dropped from it is not told who has left meanwhile. */
     private static final int MAX_RETURNED = 1024;
 
     final MemberList members = new MemberList();
@@ -39,10 +40,10 @@ final class MembershipRules {
     private final Map<Long, Member> toVerify = new LinkedHashMap<>();
     private final Bytes leaveToken;
 
-    /** Tombstones of members that were declared dead here, are alive again, and have not sent anything since. */
+    /** The former tombstones of members that came back from the state dead, until their next message arrives. */
     private final Map<Long, MemberList.Tombstone> returned = new LinkedHashMap<>();
 
-    /** Members that have left, and that the current sender still reports as suspect or dead. */
+    /** Departed members that the message being handled calls suspect or dead, so its sender missed their leave. */
     private final List<Member> missedLeaves = new ArrayList<>();
 
     private Member self;
@@ -62,7 +63,7 @@ final class MembershipRules {
         return self;
     }
 
-    /** Grows with every change of the member list. */
+    /** Returns a counter that grows with every change of the member list. */
     long version() {
         return version;
     }
@@ -78,10 +79,10 @@ final class MembershipRules {
     }
 
     /**
-     * Applies received records.
+     * Applies the member records of a received message to the member list.
      *
-     * @param from the sender
-     * @param rebroadcast whether to pass on what is new here
+     * @param from the sender of the message
+     * @param rebroadcast whether to broadcast the records that are new to this node
      */
     void merge(long now, List<Member> records, Contact from, boolean rebroadcast) {
         for (Member record : records) {
@@ -100,26 +101,26 @@ final class MembershipRules {
         }
     }
 
-    /** This process was paused for long: its queued updates about other members are out of date. */
+    /** After a long pause of this process, marks all other members as unconfirmed, and drops their queued updates. */
     void afterLongStall(long now) {
         unconfirmed.afterLongStall(now, self.boot(), members.present());
         broadcasts.removeIf(boot -> unconfirmed.contains(now, boot));
     }
 
-    /** Publishes a new record of this node, with the next incarnation after {@code above}. */
+    /** Stores and broadcasts a new record of this node, with the incarnation {@code above + 1}. */
     void updateSelf(long now, Bytes payload, long above) {
         self = new Member(self.contact(), above + 1, State.ALIVE, payload, self.proof(), List.of());
         replace(self, now);
         broadcasts.add(self.boot());
     }
 
-    /** Publishes this node's leave, proved by its token. */
+    /** Marks this node's own record as left, and puts the secret leave token into it as proof. */
     void leave(long now) {
         self = asLeft(self, leaveToken);
         replace(self, now);
     }
 
-    /** A record about this node itself: refutes it unless it is what this node says too. */
+    /** Refutes a received record about this node if it differs from the true one. Returns whether it did so. */
     private boolean mergeSelf(long now, Member heard) {
         boolean left = self.state() == State.LEFT || heard.state() == State.LEFT;
         long step = heard.incarnation() - self.incarnation();
@@ -134,7 +135,7 @@ final class MembershipRules {
         return true;
     }
 
-    /** @param own whether the record comes from the member itself */
+    /** Applies a record about another member, and returns whether it was news. If {@code own}, the member sent it. */
     private boolean mergeOther(long now, Member heard, boolean own) {
         Member known = members.get(heard.boot());
         if (known != null && (known.state() == State.LEFT || heard.state() == State.LEFT)) {
@@ -183,14 +184,14 @@ final class MembershipRules {
         return heard.state() == State.SUSPECT || heard.state() == State.DEAD;
     }
 
-    /** Others say something that only the member itself can confirm: it is to be pinged. */
+    /** Queues a member for a ping, because others say something about it that only the member itself can confirm. */
     private void verify(Member member) {
         if (toVerify.size() < MAX_TO_VERIFY) {
             toVerify.putIfAbsent(member.boot(), member.forBroadcast());
         }
     }
 
-    /** Members to ping with their own record, so that their ack contains the true one. Each is returned once. */
+    /** Removes and returns the doubtful records. Each member is pinged with its record, and acks with the true one. */
     List<Member> takeToVerify() {
         List<Member> taken = List.copyOf(toVerify.values());
         toVerify.clear();
@@ -202,14 +203,14 @@ final class MembershipRules {
         return !toVerify.isEmpty();
     }
 
-    /** Members that have left, but are suspect or dead according to messages received since the last call. */
+    /** Returns the departed members that received messages have called suspect or dead since the last call. */
     List<Member> takeMissedLeaves() {
         List<Member> taken = List.copyOf(missedLeaves);
         missedLeaves.clear();
         return taken;
     }
 
-    /** The former tombstone of a member that was declared dead and has now sent its first message since; null otherwise. */
+    /** Removes and returns the former tombstone of a member that came back from the state dead, or returns null. */
     MemberList.@Nullable Tombstone takeReturned(long boot) {
         return returned.remove(boot);
     }
@@ -218,7 +219,7 @@ final class MembershipRules {
         return new Member(member.contact(), member.incarnation(), State.LEFT, Bytes.EMPTY, token, List.of());
     }
 
-    /** Without the payload: if the member is alive after all, it sends it again. */
+    /** Returns the record in the state dead. It drops the payload, which a member that is alive would send again. */
     private static Member asDead(Member member) {
         return new Member(
                 member.contact(), member.incarnation(), State.DEAD, Bytes.EMPTY, member.proof(), member.accusers());
@@ -267,7 +268,7 @@ final class MembershipRules {
         return newlyDead || news;
     }
 
-    /** Starts a suspicion, or adds accusers to an existing one. Returns whether that is new. */
+    /** Starts a suspicion of the member, or adds accusers to it. Returns whether anything has changed. */
     private boolean suspect(long now, Member known, List<Long> accusers) {
         Suspicion suspicion = suspicions.get(known.boot());
         boolean started = suspicion == null;
@@ -288,7 +289,7 @@ final class MembershipRules {
         return news;
     }
 
-    /** This node's own probe of the member has failed. */
+    /** Suspects a member, with this node as an accuser, because the member has not answered this node's pings. */
     void suspectUnanswered(long now, long boot) {
         Member known = members.get(boot);
         if (known == null || !known.state().present()) {
@@ -330,7 +331,6 @@ final class MembershipRules {
         }
     }
 
-    /** Numbers of suspicions so far. */
     SuspicionStats suspicionStats() {
         return suspicionStats;
     }
@@ -340,7 +340,7 @@ final class MembershipRules {
         return suspicions.entrySet();
     }
 
-    /** Stores a record that ends a suspicion of that member. */
+    /** Stores a member's record, and ends any suspicion of that member. */
     private void replace(Member member, long now) {
         suspicions.remove(member.boot());
         store(member, now);

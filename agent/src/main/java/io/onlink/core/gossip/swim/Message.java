@@ -18,7 +18,6 @@ public sealed interface Message {
         RECORDS
     }
 
-    /** The kind of this message. */
     Kind kind();
 
     /**
@@ -110,19 +109,19 @@ public sealed interface Message {
     }
 
     /**
-     * Everything that the sender knows in some buckets of its member list, tombstones included.
+     * The second or third message of a sync: all records and tombstones in some buckets of the sender's list.
      *
-     * @param buckets the buckets, one bit each
+     * @param buckets the buckets that the message covers, one bit each
      * @param more whether messages with other buckets follow
-     * @param ask whether the receiver is to send back what it knows in these buckets and the sender does not
-     * @param partial whether the sender has not received a complete member list itself yet
+     * @param ask whether the receiver should send back the records in these buckets that the sender lacks
+     * @param partial whether the sender's own member list is still incomplete, or has {@link UnconfirmedMembers}
      */
     record Records(long buckets, boolean more, boolean ask, List<Member> members, boolean partial) implements Message {
         public Records {
             members = List.copyOf(members);
         }
 
-        /** From a sender with a complete member list. */
+        /** Creates the message with {@code partial} set to false, as from a sender whose member list is complete. */
         public Records(long buckets, boolean more, boolean ask, List<Member> members) {
             this(buckets, more, ask, members, false);
         }

@@ -3,7 +3,7 @@ package io.onlink.core.gossip.swim;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages to send, in order. */
+/** Collects the messages that the protocol wants to send, in order, until {@link Swim#drain} takes them. */
 final class Outbox {
     private List<Send> sends = new ArrayList<>();
 
@@ -11,7 +11,7 @@ final class Outbox {
         sends.add(new Send(to, message));
     }
 
-    /** The messages since the last call. */
+    /** Removes and returns the messages that were queued since the last call. */
     List<Send> drain() {
         List<Send> drained = sends;
         sends = new ArrayList<>();

@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How long members take to answer: the smoothed round trip and its deviation over all pings (RFC 6298 section 2). Answers
- * that come too late for their probe count too, so the timeout rises with the first late answer. It falls again within some
- * tens of prompt ones.
+ * Estimates how long members take to answer, from the smoothed round-trip time of all pings and its deviation (RFC 6298
+ * section 2). Acks that come too late for their probe count too, so the timeout rises with the first late ack. It falls
+ * again within some tens of prompt acks.
  *
- * <p>A ping is resent with the same number, and its round trip counts from the first. That may give too long a time, never
- * too short a one.
+ * <p>A resent ping keeps its sequence number, and its round trip counts from the first sending. So the estimate may be
+ * too long, but is never too short.
  */
 final class RoundTrips {
     /** The maximum number of pings whose answers are awaited; beyond it the oldest are forgotten. */
@@ -23,7 +23,7 @@ final class RoundTrips {
     private long deviation;
     private boolean measured;
 
-    /** A ping with that number was sent to the member with that boot id. */
+    /** Records that the ping with the number {@code seq} was sent to the member with the boot id {@code target}. */
     void sent(long now, int seq, long target) {
         Iterator<Pending> oldest = pending.values().iterator();
         while (oldest.hasNext()
@@ -33,7 +33,7 @@ final class RoundTrips {
         pending.put(seq, new Pending(now, target));
     }
 
-    /** An ack has arrived. It counts only if it comes from the target: a helper's ack took another path. */
+    /** Updates the estimate with an ack. Only an ack from the target counts, because a helper's took another path. */
     void answered(long now, int seq, long from) {
         Pending ping = pending.get(seq);
         if (ping == null || ping.target != from) {
@@ -49,7 +49,7 @@ final class RoundTrips {
         measured = true;
     }
 
-    /** This process was paused for {@code nanos}, which is no part of any round trip. */
+    /** Excludes a pause of this process, {@code nanos} long, from the round trips of all unanswered pings. */
     void postpone(long nanos) {
         pending.replaceAll((seq, ping) -> new Pending(ping.sentAt + nanos, ping.target));
     }

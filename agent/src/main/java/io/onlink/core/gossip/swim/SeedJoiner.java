@@ -11,14 +11,14 @@ import java.util.random.RandomGenerator;
  * partition find each other again, with or without a common seed.
  */
 final class SeedJoiner {
-    /** Attempts per second at lost addresses, by all members together, if there are few such addresses. */
+    /** The whole mesh makes at least this many attempts per second to rejoin, even if few addresses are lost. */
     private static final double MIN_REJOIN_RATE = 4;
 
     private static final class Seed {
         long retryInterval = Timing.JOIN_RETRY_MIN;
         long nextAt;
 
-        /** Whether a member was known there when the member list last changed. */
+        /** Whether a member was present at this seed's address when the member list last changed. */
         boolean present;
 
         /** Whether an attempt was made whose result has not been counted yet. */
@@ -79,7 +79,7 @@ final class SeedJoiner {
         }
     }
 
-    /** Counts the last attempt: it succeeded if a member is present before the next attempt is due. */
+    /** Counts the seed's pending join attempt, which succeeded if a member appeared there before the next attempt. */
     private void countResult(Seed seed, boolean success) {
         if (seed.pending) {
             seed.pending = false;
@@ -87,12 +87,12 @@ final class SeedJoiner {
         }
     }
 
-    /** 75 to 125 % of the interval, so that nodes that started together do not stay in step. */
+    /** Returns a random 75 to 125 % of the interval, so that nodes that started together do not stay in step. */
     private long jittered(long nanos) {
         return nanos * 3 / 4 + random.nextLong(nanos / 2);
     }
 
-    /** Tries one random lost address, or none if many members share the work of few addresses. */
+    /** Tries one random lost address. A node skips its turn at random if there are more members than addresses. */
     private void tryToRejoin(long now) {
         List<Map.Entry<Contact, Long>> lost =
                 List.copyOf(membership.members.lost().entrySet());
@@ -106,14 +106,14 @@ final class SeedJoiner {
         }
     }
 
-    /** 1 for the first {@link Timing#REJOIN_BACKOFF_AFTER}, then in inverse proportion to the age, but never 0. */
+    /** Returns the chance to try an address lost {@code age} ns ago. It is 1 at first, then falls with 1/age. */
     private static double rejoinProbability(long age) {
         double interval =
                 Math.min((double) Timing.REJOIN_MAX, age * (double) Timing.REJOIN / Timing.REJOIN_BACKOFF_AFTER);
         return Math.min(1, (double) Timing.REJOIN / interval);
     }
 
-    /** The member list has changed. A seed that has just been lost is tried again soon, for it may restart. */
+    /** Notes which seeds are present members. A seed that was just lost is tried again soon, as it may restart. */
     void membersChanged(long now) {
         seeds.forEach((address, seed) -> {
             boolean present = membership.members.isPresentAt(address);
@@ -128,7 +128,7 @@ final class SeedJoiner {
         });
     }
 
-    /** When the next attempt is due. */
+    /** Returns when the next attempt to join or rejoin is due, or {@link Timing#NEVER}. */
     long deadline() {
         long next = membership.members.lost().isEmpty() ? Timing.NEVER : rejoinAt;
         for (Seed seed : seeds.values()) {
@@ -137,7 +137,7 @@ final class SeedJoiner {
         return next == Timing.NEVER ? next : next + overloadDelay();
     }
 
-    /** How much later attempts are made at present. It is the time that an overloaded seed may need for its answer. */
+    /** Returns the nanoseconds by which overload postpones join attempts. A slow seed may need as long to answer. */
     private long overloadDelay() {
         return 3 * membership.health.overload.delay();
     }

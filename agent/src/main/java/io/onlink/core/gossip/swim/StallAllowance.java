@@ -12,7 +12,7 @@ final class StallAllowance {
 
     private long granted;
 
-    /** How much of a pause of {@code nanos} is added to the member's deadlines, in nanoseconds. */
+    /** Returns how much of a pause of {@code nanos} to add to the member's deadlines, and counts it as granted. */
     long grant(long nanos) {
         long more = Math.max(0, Math.min(nanos, Math.max(MAX_TOTAL, nanos) - granted));
         granted += more;

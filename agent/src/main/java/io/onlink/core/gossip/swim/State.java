@@ -1,17 +1,17 @@
 package io.onlink.core.gossip.swim;
 
-/** State of a member (SWIM section 4.2). The first two are present members, the last two are tombstones. */
+/** The state of a member (SWIM section 4.2). Alive and suspect members are present, the others are tombstones. */
 public enum State {
-    /** It answers probes, or no member has reported otherwise. */
+    /** The member answers probes, or no other member has reported otherwise. */
     ALIVE,
-    /** A probe of it has failed; it can still refute the suspicion. */
+    /** A probe of the member has failed. The member can still refute the suspicion. */
     SUSPECT,
-    /** It did not refute the suspicion in time. */
+    /** The member did not refute a suspicion in time, or is known to have ended. */
     DEAD,
-    /** It has announced that it leaves. */
+    /** The member has announced that it leaves. */
     LEFT;
 
-    /** Whether it counts as a member. */
+    /** Returns whether a member in this state still belongs to the mesh, which means that it is alive or suspect. */
     public boolean present() {
         return this == ALIVE || this == SUSPECT;
     }

@@ -12,8 +12,8 @@ import java.util.Set;
  */
 final class Suspicion {
     /**
-     * With this many confirmations after the first accusation, the timeout is the minimum. The four nearest predecessors of the
-     * suspect on the ring ping it for that.
+     * After the first accusation, this many confirmations reduce the timeout to its minimum. To provide them, the
+     * suspect's four nearest predecessors on the ring of probes ping it.
      */
     static final int CONFIRMATIONS = 3;
 
@@ -28,10 +28,10 @@ final class Suspicion {
     /** When this node pings the suspect next. */
     long pingAt = Timing.NEVER;
 
-    /** When this node confirms the suspicion if the suspect stays silent; never if that is up to other members. */
+    /** When this node confirms the suspicion if the suspect stays silent. It is NEVER if no confirmation is due. */
     long confirmAt = Timing.NEVER;
 
-    /** A new suspicion in a mesh of this many members, this node and the suspect included. */
+    /** Starts a suspicion. {@code members} is the size of the mesh, including this node and the suspect. */
     Suspicion(long now, int members) {
         this.start = now;
         this.expectedConfirmations = Math.max(0, Math.min(CONFIRMATIONS, members - 2));
@@ -49,7 +49,7 @@ final class Suspicion {
         return added;
     }
 
-    /** Another member has declared the suspect dead: the minimum timeout applies here too. Returns whether that is new. */
+    /** Cuts the timeout to its minimum, as another member declared the suspect dead. Returns true the first time. */
     boolean declaredDeadElsewhere() {
         boolean first = !declaredDeadElsewhere;
         declaredDeadElsewhere = true;
@@ -57,7 +57,7 @@ final class Suspicion {
         return first;
     }
 
-    /** This process was paused: messages of the suspect may be waiting to be read. */
+    /** Extends the deadlines after a pause of this process, because messages of the suspect may still be unread. */
     void postpone(long nanos) {
         long more = stalls.grant(nanos);
         start += more;
@@ -65,12 +65,12 @@ final class Suspicion {
         confirmAt = confirmAt == Timing.NEVER ? confirmAt : confirmAt + more;
     }
 
-    /** Boot ids of the members that accuse the suspect, the first one first. */
+    /** Returns the boot ids of the members that accuse the suspect, in the order in which they were added. */
     List<Long> accusers() {
         return new ArrayList<>(accusers);
     }
 
-    /** When the suspect is declared dead. */
+    /** Returns the time at which the suspect will be declared dead unless it refutes the suspicion. */
     long deadline() {
         return start + timeout;
     }

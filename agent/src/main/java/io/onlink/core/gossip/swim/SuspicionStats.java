@@ -8,7 +8,6 @@ package io.onlink.core.gossip.swim;
  * @param declaredDead suspicions that ended with the member declared dead
  */
 public record SuspicionStats(long own, long reported, long declaredDead) {
-    /** No suspicions yet. */
     public static final SuspicionStats NONE = new SuspicionStats(0, 0, 0);
 
     SuspicionStats plusOwn() {

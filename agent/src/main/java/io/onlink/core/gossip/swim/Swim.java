@@ -7,16 +7,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of the mesh: a state machine without threads, clock or sockets.
+ * Runs the SWIM membership protocol for this node, as a state machine without threads, clock or sockets.
  *
- * <p>Every input has the time as an argument, in nanoseconds of a monotonic clock. After each input, call {@link #drain} for
- * the messages to send, and {@link #deadline} for the time of the next {@link #tick}.
+ * <p>Every input has the time as an argument, in nanoseconds of a monotonic clock. After each input, call {@link
+ * #drain} for the messages to send, and {@link #deadline} for the time of the next {@link #tick}.
  */
 public final class Swim {
     /** The maximum number of addresses that {@link #rejoinTargets} returns. */
     public static final int MAX_REJOIN_TARGETS = MemberList.MAX_LOST;
 
-    /** Members that a leaving node tells directly, drawn twice. */
+    /** A leaving node announces its leave twice, each time directly to up to this many random members. */
     private static final int TELL_LEAVE_TO = 256;
 
     private final MembershipRules membership;
@@ -32,12 +32,13 @@ public final class Swim {
     private boolean left;
 
     /**
-     * A member that knows no other member yet.
+     * Creates a member that knows no other member yet.
      *
-     * @param self its address and boot id
-     * @param payload its application data
-     * @param leaveToken {@value Bytes#TOKEN_LENGTH} random bytes, secret until it leaves; they prove its leave
-     * @param random source of randomness; a seeded one makes runs repeatable
+     * @param self this member's address and boot id
+     * @param payload this member's encoded advertisement
+     * @param leaveToken {@value Bytes#TOKEN_LENGTH} random bytes, which stay secret until they prove this member's
+     *     leave
+     * @param random the source of randomness. A seeded generator makes the behaviour repeatable
      */
     public Swim(long now, Contact self, Bytes payload, Bytes leaveToken, RandomGenerator random) {
         Member member = new Member(self, 0, State.ALIVE, payload, leaveToken.commitment(), List.of());
@@ -51,7 +52,7 @@ public final class Swim {
         this.settledAt = now;
     }
 
-    /** Does what is due. */
+    /** Runs the timers that are due: probes, timeouts of suspicions, join attempts and gossip rounds. */
     public void tick(long now) {
         detectStall(now);
         work(now);
@@ -108,16 +109,16 @@ public final class Swim {
         // A nack needs no handling: it only shows that this node can receive messages, see FailureDetector.heard().
     }
 
-    /** The member's own gossip address if it is known: the source port of a stream is not the port it listens on. */
+    /** Returns the sender's gossip address if it is a known member. A stream's source port is not its gossip port. */
     private Contact replyAddress(Contact from) {
         Member known = membership.members.get(from.boot());
         return known == null ? from : known.contact();
     }
 
     /**
-     * Tells a member that is back after a network partition which members have left meanwhile. It holds them for dead, and
-     * would not ask: tombstones are in no hash. Every node that hears it again for the first time tells it, because some
-     * nodes may have started only since, and a message may be lost.
+     * Tells a member that is back after a network partition which members have left meanwhile. The returned member
+     * thinks that they are dead, and no sync would correct that, because the hashes do not cover tombstones. Every node
+     * tells it when it first hears it again, because some nodes may have started since, and a message may be lost.
      */
     private void tellReturnedMember(long boot) {
         MemberList.Tombstone tombstone = membership.takeReturned(boot);
@@ -131,7 +132,7 @@ public final class Swim {
         }
     }
 
-    /** The sender reports a member as suspect or dead that has left. It has missed the leave, and no hash shows it that. */
+    /** Tells a sender about the leaves of members that it has called suspect or dead. No hash would reveal them. */
     private void tellMissedLeaves(Contact from) {
         List<Member> left = membership.takeMissedLeaves();
         if (!left.isEmpty()) {
@@ -139,7 +140,7 @@ public final class Swim {
         }
     }
 
-    /** An agent with the mesh key has repeated its request for a session. See {@link Introductions}. */
+    /** Handles a newcomer that has the mesh key and has repeated its handshake. See {@link Introductions}. */
     public void waiting(long now, Contact newcomer) {
         detectStall(now);
         if (!left) {
@@ -148,7 +149,7 @@ public final class Swim {
         work(now);
     }
 
-    /** The caller knows that these members have ended. One that still runs returns as after any other death. */
+    /** Declares members dead at once, as the caller knows that they have ended. One that still runs can refute it. */
     public void end(long now, Collection<Long> boots) {
         detectStall(now);
         boots.forEach(boot -> membership.end(now, boot));
@@ -182,7 +183,7 @@ public final class Swim {
         work(now);
     }
 
-    /** Whether a member was lost at this address, and none is there now. */
+    /** Returns whether a member was lost at this address, and no member has been present there since. */
     public boolean isRejoinTarget(Contact address) {
         return membership.members.lost().containsKey(address);
     }
@@ -192,7 +193,7 @@ public final class Swim {
         membership.members.lost().remove(address);
     }
 
-    /** What to give to {@link #addRejoinTargets} after a restart: addresses of present and of lost members, latest last. */
+    /** Returns the addresses of present and lost members, latest last, for {@link #addRejoinTargets} at a restart. */
     public List<Contact> rejoinTargets() {
         Contact own = membership.self().contact().anyBoot();
         return membership.members.rejoinTargets().stream()
@@ -200,7 +201,7 @@ public final class Swim {
                 .toList();
     }
 
-    /** Announces that this member leaves. It does nothing after that. */
+    /** Announces that this member leaves. Afterwards it sends no messages, and ignores those that it receives. */
     public void leave(long now) {
         if (!left) {
             membership.leave(now);
@@ -211,8 +212,8 @@ public final class Swim {
     }
 
     /**
-     * If a tick is late, this process was paused. Missing replies are then its own fault, not its peers': extends all pending
-     * deadlines (Lifeguard section IV-A).
+     * Detects a pause of this process from a late tick, and then extends all pending deadlines. Missing replies are in
+     * that case this node's fault, not that of its peers (Lifeguard section IV-A).
      */
     private void detectStall(long now) {
         if (nextTickAt == Timing.NEVER) {
@@ -255,7 +256,7 @@ public final class Swim {
         nextTickAt = Timing.due(next, now) ? now : next;
     }
 
-    /** When to call {@link #tick} at the latest; {@link Long#MAX_VALUE} if nothing is due. */
+    /** Returns the latest time at which to call {@link #tick}, or {@link Long#MAX_VALUE} if no timer is set. */
     public long deadline() {
         if (left) {
             return Timing.NEVER;
@@ -266,29 +267,29 @@ public final class Swim {
     }
 
     /**
-     * For how long the member list should not be acted on, in nanoseconds; 0 or less if it can be. After a long pause of this
-     * process, news arrives in any order: a member's leave may come before its return.
+     * Returns how many nanoseconds the caller should wait before it acts on the member list; 0 or less for no wait.
+     * After a long pause of this process, news arrives in any order: a member's leave may come before its return.
      */
     public long settling(long now) {
         return settledAt - now;
     }
 
-    /** The caller has been reading messages for this many nanoseconds without a break. */
+    /** Reports that the caller has been reading messages for {@code nanos} without a break, a sign of overload. */
     public void backlog(long now, long nanos) {
         membership.health.overload.backlog(now, nanos);
     }
 
-    /** What to add to the interval of work that can wait, in nanoseconds: 0 to 4 s. See {@link Overload}. */
+    /** Returns the nanoseconds to add to the interval of work that can wait: 0 to 4 s. See {@link Overload}. */
     public long overloadDelay() {
         return membership.health.overload.delay();
     }
 
-    /** The messages to send since the last call, in order. */
+    /** Removes and returns the messages that the caller must send, in order. */
     public List<Send> drain() {
         return outbox.drain();
     }
 
-    /** The present members, suspects included, without this one. */
+    /** Returns the alive and suspect members, without this node. */
     public List<Member> members() {
         long self = membership.self().boot();
         return membership.members.present().stream()
@@ -296,7 +297,7 @@ public final class Swim {
                 .toList();
     }
 
-    /** The present member with that boot id; null if there is none. */
+    /** Returns the alive or suspect member with this boot id, or null if there is none. */
     public @Nullable Member member(long boot) {
         Member known = membership.members.get(boot);
         return known != null && known.state().present() ? known : null;
@@ -310,17 +311,16 @@ public final class Swim {
                 .toList();
     }
 
-    /** Grows with every change of {@link #members} and {@link #departed}. */
+    /** Returns a counter that grows with every change of {@link #members} and {@link #departed}. */
     public long version() {
         return membership.version();
     }
 
-    /** Whether the member list may have no room for another member. */
+    /** Returns whether the member list is so close to its size limits that it may refuse another member. */
     public boolean isFull() {
         return membership.members.isFull();
     }
 
-    /** Numbers of suspicions so far. */
     public SuspicionStats suspicionStats() {
         return membership.suspicionStats();
     }
@@ -338,7 +338,7 @@ public final class Swim {
         return detector.responseTimeout();
     }
 
-    /** Tells this member that it is the only seed: there is no member to ask, and its list is complete. */
+    /** Marks the member list as complete. Call it if this node is the only seed, and so has no member to ask. */
     public void setComplete() {
         antiEntropy.setComplete();
     }
@@ -348,7 +348,7 @@ public final class Swim {
         return antiEntropy.isComplete();
     }
 
-    /** Whether this node has declared that boot id dead at exactly that time. */
+    /** Returns whether this node has declared the member {@code boot} dead at exactly the time {@code since}. */
     boolean declaredDead(long boot, long since) {
         MemberList.Tombstone tombstone = membership.members.tombstone(boot);
         return tombstone != null && tombstone.member().state() == State.DEAD && tombstone.since() == since;
@@ -359,12 +359,12 @@ public final class Swim {
         return membership.self();
     }
 
-    /** Local health score: 0, healthy, to {@value LocalHealth#WORST}. */
+    /** Returns the {@link LocalHealth} score, from 0 (healthy) to {@value LocalHealth#WORST}. */
     public int health() {
         return membership.health.score();
     }
 
-    /** The token with which one of {@link #departed} has left. */
+    /** Returns the token that proved a member's leave. {@code boot} must be among {@link #departed}. */
     public Bytes leaveToken(long boot) {
         return Objects.requireNonNull(membership.members.get(boot)).proof();
     }

@@ -17,7 +17,7 @@ final class UnconfirmedMembers {
     private long since;
     private long until = Timing.NEVER;
 
-    /** This process was paused for long: all present members except this one are unconfirmed. */
+    /** Marks all present members except this node as unconfirmed, after a long pause of this process. */
     void afterLongStall(long now, long self, Collection<Member> present) {
         present.forEach(member -> boots.add(member.boot()));
         boots.remove(self);
@@ -26,12 +26,12 @@ final class UnconfirmedMembers {
         until = now + Timing.UNCONFIRMED;
     }
 
-    /** Whether messages that are read now may have arrived during the pause, and be out of date. */
+    /** Returns whether a long pause has just ended, so that the messages being read may be out of date. */
     boolean isCatchingUp(long now) {
         return until != Timing.NEVER && now - since < Timing.CATCH_UP;
     }
 
-    /** The member was heard, or another member says that it is alive. During the catch-up that confirms nothing. */
+    /** Confirms a member that was heard or reported alive. While {@link #isCatchingUp}, marks it as unconfirmed. */
     void heard(long now, long boot) {
         if (isCatchingUp(now)) {
             boots.add(boot);
@@ -41,8 +41,8 @@ final class UnconfirmedMembers {
     }
 
     /**
-     * Another member has the same view, which confirms all members. Not at once: the other member may have been paused too,
-     * and have heard nothing yet.
+     * Confirms all members, because another member has the same member list. That counts only {@link Timing#SETTLING}
+     * after the pause, because the other member may have been paused too, and have heard nothing yet.
      */
     void sameViewElsewhere(long now) {
         if (now - since >= Timing.SETTLING) {
@@ -50,7 +50,7 @@ final class UnconfirmedMembers {
         }
     }
 
-    /** Up to {@code max} members to probe now, each once. None before {@link Timing#SETTLING} has passed. */
+    /** Returns up to {@code max} unconfirmed members to probe, each once, from {@link Timing#SETTLING} on. */
     List<Long> takeDue(long now, int max) {
         if (isOver(now) || now - since < Timing.SETTLING) {
             return List.of();

@@ -17,7 +17,8 @@
  * <p>Invariants:
  * <ul>
  *   <li>Only the member itself raises its incarnation.
- *   <li>A member is declared dead only after the minimum suspicion timeout, in which it can refute.
+ *   <li>A member is declared dead only after the minimum suspicion timeout, in which it can refute. The exception is a
+ *       run that the caller knows to have ended.
  *   <li>A run of an agent that has left, proved by its token, does not come back while its tombstone exists: one hour,
  *       for the last 1024 tombstones.
  *   <li>Everything stored about other members is bounded.

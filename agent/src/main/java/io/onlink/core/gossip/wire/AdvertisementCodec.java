@@ -27,15 +27,15 @@ import java.util.Optional;
 
 /** Converts advertisements to protobuf ({@code onlink/v1/advertisement.proto}) and back. Rejects all invalid fields. */
 public final class AdvertisementCodec {
-    /** Maximum length in bytes. The limits on subnets and grants keep every claim below it. */
+    /** The maximum length of an encoded advertisement. The limits on subnets and grants keep every claim below it. */
     public static final int MAX_BYTES = 1024;
 
-    /** The most bytes that a run adds to its first advertisement, without LANs. */
+    /** The most bytes by which later advertisements of a run can exceed its first, not counting LANs. */
     private static final int GROWTH = 32;
 
     private AdvertisementCodec() {}
 
-    /** Returns at most {@value #MAX_BYTES} bytes. */
+    /** Encodes an advertisement in at most {@value #MAX_BYTES} bytes. Optional parts that do not fit are left out. */
     public static byte[] encode(Advertisement advertisement) {
         var message = io.onlink.proto.v1.Advertisement.newBuilder()
                 .setName(advertisement.name().text())
@@ -48,7 +48,7 @@ public final class AdvertisementCodec {
                 .setEstablished(advertisement.established())
                 .setFeatures(Feature.encode(advertisement.features()));
         message.setGrant(ByteString.copyFrom(advertisement.grant().ipv4Part()));
-        // A node with more subnets has no room for this part, and no IPv6 subnet that needs it.
+        // A node with more subnets has no room for the grant's IPv6 part, and has no IPv6 subnet that needs it.
         if (advertisement.subnets().size() <= Advertisement.MAX_SUBNETS_WITH_IPV6) {
             message.setIpv6Grant(ByteString.copyFrom(advertisement.grant().ipv6Part()));
         }
@@ -83,7 +83,7 @@ public final class AdvertisementCodec {
         if (bytes.length <= room) {
             return bytes;
         }
-        // A node with a grant and dozens of subnets leaves the answers to others.
+        // A grant and dozens of subnets leave no room for the held subnets. Other members tell newcomers about those.
         bytes = message.clearHeld().build().toByteArray();
         return bytes.length <= MAX_BYTES
                 ? bytes
@@ -103,12 +103,12 @@ public final class AdvertisementCodec {
                 .toByteArray();
     }
 
-    /** Whether the first advertisement of a run can be signed, also when its numbers have grown. */
+    /** Returns whether a run's first advertisement leaves room for a signature, even after its numbers have grown. */
     public static boolean hasRoomForSignature(Advertisement first) {
         return encode(first).length + GROWTH + Identity.SIGNATURE_FIELD <= MAX_BYTES;
     }
 
-    /** Returns those of the instances that fit into each advertisement of a run with these LANs. */
+    /** Returns the service instances that fit into every advertisement of a run that offers these LANs. */
     public static List<Instance> fitting(Advertisement first, List<Prefix> lans, List<Instance> instances) {
         Attachment now = first.attachment();
         int room = MAX_BYTES

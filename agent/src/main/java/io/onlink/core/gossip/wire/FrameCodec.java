@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The wire format of frames, the same over UDP and TCP. A frame is the text of a
+ * The wire format of frames, the same over UDP and TCP. A frame is the plaintext of a
  * {@linkplain io.onlink.base.crypto.SealedPacket sealed packet}:
  *
  * <pre>

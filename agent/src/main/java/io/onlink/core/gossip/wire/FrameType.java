@@ -7,41 +7,50 @@ public enum FrameType {
     /** A message of the membership protocol, see {@link GossipCodec}. */
     MEMBERSHIP(6),
 
-    /** Empty. Tells the receiver that its tunnel probes arrive here, although it does not get the replies. */
+    /** Tells the receiver that its tunnel probes reach the sender, although it gets no replies. It has no payload. */
     HEARD(7, 0),
 
-    /** A message of the key exchange. Only for agents that advertise {@code KEY_EXCHANGE}. */
+    /** A message of the key exchange. It is sent only to agents that advertise {@code KEY_EXCHANGE}. */
     KEYS(8),
-    /** A request for a page, see {@code Requests}. Only for agents that advertise {@code REPORTS}. */
+    /** Asks an agent for a page of its report, see {@code Requests}. The receiver must advertise {@code REPORTS}. */
     REQUEST(9),
-    /** The answer to it. */
+    /** The answer to a {@link #REQUEST}. */
     REPLY(10),
-    /** An order of {@code onlink key} or {@code onlink remove}. Only for agents that advertise a node key. */
+    /** An order of {@code onlink key} or {@code onlink remove}. The receiver must advertise a node key. */
     ORDER(11),
-    /** The answer to it. */
+    /** The answer to an {@link #ORDER}. */
     RECEIPT(12),
-    /** Asks for the address from which it came, see {@code NatProbe}. Only for agents that advertise a node key. */
+    /** Asks which source address the receiver sees, see {@code NatProbe}. The receiver must advertise a node key. */
     WHERE(13),
-    /** The answer to it. */
+    /** The answer to a {@link #WHERE}, with the source address that the question had on arrival. */
     SEEN(14),
-    /** A frame that another member passes on, see {@code Detours}. Only for agents that advertise {@code DETOURS}. */
+    /** Wraps a frame that a helper passes on, see {@code Detours}. The receiver must advertise {@code DETOURS}. */
     DETOUR(15),
-    /** A message of the package {@code fallback}. Only for agents that advertise {@code WIREGUARD}, {@code RELAYED} or {@code RELAYS}. */
+    /**
+     * A message with which two agents agree on WireGuard or a relay, see {@code feature.path.fallback}. The receiver
+     * must advertise {@code WIREGUARD}, {@code RELAYED} or {@code RELAYS}.
+     */
     FALLBACK(16, 512),
-    /** The sender has no objection to a subnet. Only for agents that advertise {@code AWAITS_ACKNOWLEDGEMENTS}. */
+    /** Accepts the subnet that the receiver wants. The receiver must advertise {@code AWAITS_ACKNOWLEDGEMENTS}. */
     SUBNET_ACK(17, 17),
-    /** Empty. The sender's tunnel probes to the receiver get no replies. Only for agents that advertise {@code CHECKS_BACK}. */
+    /**
+     * An empty frame that says that the sender's tunnel probes to the receiver get no replies. The receiver must
+     * advertise {@code CHECKS_BACK}.
+     */
     UNANSWERED(18, 0),
-    /** Empty. Asks for a TCP connection, for a long frame. Only for agents that advertise {@code BEHIND_SHARED_NAT}. */
+    /**
+     * An empty frame that asks the receiver to open a TCP connection, on which the sender can send a long frame. The
+     * receiver must advertise {@code BEHIND_SHARED_NAT}.
+     */
     CALL_BACK(19, 0),
-    /** What a new host behind NAT has to know, see {@code NatAdvice}. Only in answer to a {@link #WHERE} with a placeholder. */
+    /** A {@code NatAdvice} for a new host behind NAT. It only answers a {@link #WHERE} that has a placeholder. */
     ADVICE(20);
 
     private static final FrameType[] ALL = values();
 
     public final int code;
 
-    /** The {@code Messenger} counts a longer payload as malformed. */
+    /** The maximum length of this type's payload. The {@code Messenger} counts a longer payload as malformed. */
     public final int maxBytes;
 
     FrameType(int code) {

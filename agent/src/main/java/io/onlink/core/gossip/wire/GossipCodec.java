@@ -24,7 +24,7 @@ import java.util.List;
 public final class GossipCodec {
     private final boolean allowLoopback;
 
-    /** Takes whether members may have loopback addresses, which only makes sense if all agents run on one host. */
+    /** Creates a codec. {@code allowLoopback} accepts members at loopback addresses, for a mesh on a single host. */
     public GossipCodec(boolean allowLoopback) {
         this.allowLoopback = allowLoopback;
     }

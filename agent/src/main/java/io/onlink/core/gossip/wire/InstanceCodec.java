@@ -14,7 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Converts the instances in an advertisement. It saves bytes, because the whole advertisement has only {@value AdvertisementCodec#MAX_BYTES}. */
+/**
+ * Converts the service instances of an advertisement to protobuf and back. It omits repeated names and the leading
+ * bytes of addresses, because the whole advertisement has only {@value AdvertisementCodec#MAX_BYTES} bytes.
+ */
 final class InstanceCodec {
     /** The position of a role in this list is its number in gossip. */
     private static final List<Role> ROLES =
@@ -22,7 +25,7 @@ final class InstanceCodec {
 
     private InstanceCodec() {}
 
-    /** Adds as many of the instances as fit into {@code room} bytes. The withheld instances are left out first. */
+    /** Adds instances while the message fits into {@code room} bytes. Those withheld from DNS are dropped first. */
     static void add(Advertisement.Builder message, List<Instance> instances, List<Prefix> subnets, int room) {
         message.addAllInstances(encode(withheld(false, instances), subnets));
         message.addAllWithheld(encode(withheld(true, instances), subnets));
@@ -34,7 +37,7 @@ final class InstanceCodec {
         }
     }
 
-    /** Returns the instances that {@link #add} would put into an empty message, up to the limit of their number. */
+    /** Returns the instances that {@link #add} fits into an empty message, at most {@code MAX_INSTANCES}. */
     static List<Instance> fitting(List<Instance> instances, List<Prefix> subnets, int room) {
         List<Instance> first = Stream.concat(withheld(false, instances).stream(), withheld(true, instances).stream())
                 .limit(ServiceRule.MAX_INSTANCES)
@@ -50,7 +53,7 @@ final class InstanceCodec {
                 .toList();
     }
 
-    /** Returns the instances of an advertisement. The withheld instances come last. */
+    /** Returns the service instances of an advertisement. Those that are withheld from DNS come last. */
     static List<Instance> decode(Advertisement message, List<Prefix> subnets) {
         List<Instance> all = new ArrayList<>();
         for (Instance one : decode(message.getInstancesList(), subnets)) {
@@ -83,7 +86,7 @@ final class InstanceCodec {
         return messages;
     }
 
-    /** Skips what is invalid or above the limit, so that no service costs its host a route. */
+    /** Decodes instances, and skips invalid and surplus ones, so that a bad service never costs its host a route. */
     static List<Instance> decode(List<io.onlink.proto.v1.Instance> messages, List<Prefix> subnets) {
         List<Instance> instances = new ArrayList<>();
         String service = "";

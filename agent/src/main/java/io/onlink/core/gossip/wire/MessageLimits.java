@@ -46,7 +46,9 @@ final class MessageLimits {
             this.fields = fields;
         }
 
-        /** The character of the field with this tag, or a blank if this version does not have it. */
+        /**
+         * Returns the character that describes the field with this protobuf tag, or a blank if the field is unknown.
+         */
         char kind(int tag) {
             int number = WireFormat.getTagFieldNumber(tag);
             char kind = number > fields.length() ? ' ' : fields.charAt(number - 1);
@@ -130,7 +132,7 @@ final class MessageLimits {
         }
     }
 
-    /** Groups could be nested without limit, and no version uses them. */
+    /** Counts an unknown field. Rejects protobuf groups, which can nest without limit and which no version uses. */
     private void unknownField(int tag) {
         int wire = WireFormat.getTagWireType(tag);
         if (wire == WireFormat.WIRETYPE_START_GROUP || wire == WireFormat.WIRETYPE_END_GROUP) {

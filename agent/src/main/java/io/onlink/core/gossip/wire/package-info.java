@@ -1,4 +1,4 @@
-/** The bytes of frames, gossip messages, advertisements and reports. */
+/** Converts frames, gossip messages and advertisements to bytes and back, and validates the received bytes. */
 @NullMarked
 package io.onlink.core.gossip.wire;
 
