@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * <p>The gossip thread calls these methods. Only {@link #source} may be called on any thread.
  */
 public interface Addressing {
-    /** A factory creates the addressing for one run of gossip. */
+    /** Creates the {@link Addressing} for one run of gossip. */
     interface Factory {
         /**
          * Creates the addressing of the host that advertises {@code self}.
@@ -34,10 +34,10 @@ public interface Addressing {
      */
     void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay);
 
-    /** Takes each new advertisement, and returns it with the node IP that counts on this host. */
+    /** Notes a new advertisement. Returns it with the node IP at which this host reaches that member. */
     Advertisement learn(Advertisement advert);
 
-    /** Takes the live members after each change. */
+    /** Receives the advertisements of all live members after each change of the membership. */
     void members(List<Advertisement> alive);
 
     /** Notes that a frame has come straight from this address. */
@@ -49,10 +49,10 @@ public interface Addressing {
     /** Returns where packets for the address in a member's record go, or nothing if there is no direct path. */
     Optional<Contact> of(Contact member);
 
-    /** Returns the same for the address that a member has signed. */
+    /** Returns where packets for the address in an advertisement go, or nothing if there is no direct path. */
     Optional<Contact> signed(Advertisement advert);
 
-    /** Returns the nearest address of the member whose record has this one. A path to it may not exist. */
+    /** Returns a member's private address if this host shares that network, else the given one. No path may exist. */
     Contact nearest(Contact member);
 
     /** Returns whether this address only identifies a member, so that no packet reaches the member there. */
@@ -64,6 +64,6 @@ public interface Addressing {
     /** Returns the boot ids of the members that can pass messages on where no direct path exists, the best first. */
     List<Long> helpers();
 
-    /** Returns whether the run with this boot id has to open the connections for long messages itself. */
+    /** Returns whether the run with this boot id must open the TCP connection for a long message to it. */
     boolean callsBack(long boot);
 }

@@ -39,11 +39,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This class plugs Onlink's gossip into Atomix, as the protocol of Atomix's membership service.
+ * Plugs Onlink's gossip into Atomix, as the protocol of Atomix's membership service.
  *
  * <p>Atomix's part is small. Its {@link DefaultClusterMembershipService} starts and stops the gossip, hands it the
- * seeds from the discovery service, gives out the list of members, and passes each change on as an event. Everything
- * on the network is Onlink's own: {@link io.onlink.core.gossip.swim.Swim} decides who is a member, and Atomix sends no
+ * seeds from the discovery service, gives out the list of members, and passes each change on as an event. Everything on
+ * the network is Onlink's own: {@link io.onlink.core.gossip.swim.Swim} decides who is a member, and Atomix sends no
  * packet.
  *
  * <p>Only the gossip thread uses the list of members. Any thread may start and stop the service.
@@ -54,10 +54,10 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
     private final DefaultClusterMembershipService service;
     private final Protocol protocol;
 
-    /** The key is the boot id. */
+    /** The other members as of the last {@link #update}, by boot id. */
     private Map<Long, GossipMember> members = Map.of();
 
-    /** The protocol is the gossip, as far as Atomix controls it. */
+    /** The calls with which Atomix starts and stops Onlink's gossip. */
     interface Protocol {
         /** Opens the sockets, and contacts the seeds. {@code seeds} gives their present addresses at each call. */
         void join(Supplier<List<Contact>> seeds) throws MembershipException;
@@ -98,7 +98,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         return ran;
     }
 
-    /** Replaces the members; this node is not among them. */
+    /** Replaces the list of the other members, and posts an Atomix event for each difference. */
     void update(Collection<io.onlink.core.gossip.swim.Member> now, UnaryOperator<Advertisement> localize) {
         Map<Long, GossipMember> before = members;
         Map<Long, GossipMember> after = new LinkedHashMap<>();
@@ -125,12 +125,12 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         }
     }
 
-    /** Of the member with this boot id, as of the last update. */
+    /** Returns the advertisement of the member with this boot id, as of the last {@link #update}. */
     Optional<Advertisement> advertisement(long boot) {
         return Optional.ofNullable(members.get(boot)).map(member -> member.advertisement);
     }
 
-    /** As of the last update, without this node. */
+    /** Returns all members except this node, as of the last {@link #update}. */
     Collection<GossipMember> others() {
         return members.values();
     }
@@ -178,7 +178,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         throw new UnsupportedOperationException("the driver has no settings of Atomix");
     }
 
-    /** A seed node is the address of a seed in Atomix's form. */
+    /** The address of a seed, in Atomix's form. */
     private static final class SeedNode extends Node {
         final Contact contact;
 
@@ -188,7 +188,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         }
     }
 
-    /** Atomix discovers the nodes of the seed list. */
+    /** Presents the addresses of the {@link Seeds} to Atomix as its discovered nodes. */
     private static final class SeedDiscovery
             extends AbstractListenerManager<NodeDiscoveryEvent, NodeDiscoveryEventListener>
             implements ManagedNodeDiscoveryService {
@@ -220,7 +220,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         }
     }
 
-    /** The driver has sockets of its own. */
+    /** A stub for the network services that Atomix requires. Gossip has its own sockets, so each method throws. */
     private static final class NoNetwork implements BootstrapService {
         private static UnsupportedOperationException none() {
             return new UnsupportedOperationException("Atomix sends nothing by itself");

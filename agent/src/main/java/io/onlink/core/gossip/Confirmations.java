@@ -18,22 +18,22 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * Asks the agent at an address whether a claim is its own. Agents of all versions answer a ping that mentions them with their record.
- * The pings have random numbers, which only someone who gets the packets for that address can return.
+ * Asks the agent at an address whether a claim is its own. It sends pings that mention the agent, which all versions
+ * answer with their own member record. The pings have random numbers, so only a receiver at that address can answer.
  */
 final class Confirmations {
-    /** Pings to each run. */
+    /** The number of pings that one confirmation sends to each run. */
     private static final int PINGS = 6;
 
-    /** So many numbers of 32 bits cannot be guessed. */
+    /** The number of pings whose answers must match the claim. Nobody can guess so many random 32-bit numbers. */
     private static final int NEEDED = 3;
 
-    /** For one ping. Someone on the path may answer besides the agent. */
+    /** The maximum number of answers kept for one ping. Someone on the path may answer besides the agent. */
     private static final int MAX_ANSWERS = 8;
 
     private static final Duration WAIT = Duration.ofSeconds(1);
 
-    /** How often to wait while too few answers are there. The packets of a slow host take up to 3 s. */
+    /** How many times to wait for {@link #WAIT} while answers are missing. A slow host's packets take up to 3 s. */
     private static final int WAITS = 4;
 
     private final GossipIo io;
@@ -42,10 +42,10 @@ final class Confirmations {
     private final RandomGenerator random;
     private final Consumer<Advertisement> confirmed;
 
-    /** The pings under way, by their number. Each has what was returned with that number. */
+    /** The advertisements that have come back for each pending ping, by the ping's number. */
     private final Map<Integer, List<Advertisement>> open = new HashMap<>();
 
-    /** {@code sources} is {@link Addressing#source}. */
+    /** {@code sources} gives the address from which a run's packets come; see {@link Addressing#source}. */
     Confirmations(
             GossipIo io,
             Site site,
@@ -59,7 +59,7 @@ final class Confirmations {
         this.confirmed = confirmed;
     }
 
-    /** See {@link Membership#confirm}. */
+    /** Asks the agent at the address of {@code advert} whether that claim is its own: {@link Membership#confirm}. */
     void ask(Advertisement advert, Advertisement known) {
         if (!advert.hasPlaceholder() && !known.hasPlaceholder()) {
             Advertisement place = advert.nodeIp().equals(known.nodeIp()) ? known : advert;
@@ -69,7 +69,7 @@ final class Confirmations {
                     new Contact(place.gossipIp(), advert.gossipPort(), advert.boot()),
                     new Contact(known.gossipIp(), known.gossipPort(), known.boot()));
         } else if (advert.equals(known)) {
-            // Any member could answer there, so this proves only the mesh key.
+            // Any member could answer from that source address, so the answer proves only that it has the mesh key.
             sources.apply(advert.boot()).ifPresent(source -> ask(advert, known, source, source));
         }
     }
@@ -118,7 +118,7 @@ final class Confirmations {
         return numbers;
     }
 
-    /** Takes any ack. */
+    /** Records the advertisement in an ack that answers a pending ping. Ignores all other acks. */
     void receive(Message.Ack ack) {
         List<Advertisement> answers = open.get(ack.seq());
         if (answers != null && answers.size() < MAX_ANSWERS && ack.news().size() == 1) {

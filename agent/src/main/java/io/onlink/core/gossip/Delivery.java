@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The delivery sends messages to other members, and receives their messages. It asks {@link Addressing} for the direct
- * path, and adds a {@link Detours detour} if there is none or if it seems to be broken.
+ * Sends messages to other members, and receives their messages. It asks {@link Addressing} for the direct path, and
+ * adds a {@link Detours detour} if there is none or if it seems to be broken.
  *
  * <p>Gossip has two addresses for each member. The address in the member's record has no signature, so another member
  * can change it. The address in the member's advertisement is signed.
@@ -36,27 +36,27 @@ public final class Delivery {
     /** Null unless this node advertises {@link Feature#DETOURS}. */
     private final @Nullable Detours detours;
 
-    /** What the driver knows, and takes. */
+    /** The part of {@link GossipDriver} that looks up members and handles the received messages. */
     interface Gossip {
-        /** The record of a present member. */
+        /** Returns the record of the member with this boot id, or null if gossip has no such member at present. */
         @Nullable
         Member member(long boot);
 
-        /** The advertisement of a member, as it was last reported. */
+        /** Returns the advertisement of the member with this boot id, as of the last membership snapshot. */
         Optional<Advertisement> reported(long boot);
 
         List<Advertisement> alive();
 
-        /** See {@link Membership#overloadDelay}. */
+        /** Returns the nanoseconds by which overload delays gossip; see {@link Membership#overloadDelay}. */
         long overloadDelay();
 
         /** Takes a message that has come straight from its sender. */
         void direct(Contact from, Message message);
 
-        /** Takes a message that a helper has passed on. Such a message proves nothing about its sender's address or mesh key. */
+        /** Takes a message that a helper has passed on. It proves nothing about its sender's address or mesh key. */
         void forwarded(Contact from, Message message);
 
-        /** See {@link GossipIo.Receiver#waiting}. */
+        /** Notes that this run has repeated its request for a session; see {@link GossipIo.Receiver#waiting}. */
         default void waiting(Contact from) {}
     }
 
@@ -85,7 +85,7 @@ public final class Delivery {
                 : null;
     }
 
-    /** Opens the sockets. Then runs {@code join} on the driver's thread. */
+    /** Opens the sockets. Then runs {@code join} on the gossip thread. */
     void start(Runnable join) throws MembershipException {
         io.open(new Inbox());
         io.execute(() -> {
@@ -96,27 +96,27 @@ public final class Delivery {
         });
     }
 
-    /** Sends a message of the membership protocol to the address in a record. Returns the bytes that went directly. */
+    /** Sends a SWIM message to the address in a member's record. Returns the number of bytes sent directly. */
     int gossip(Contact member, Message message) {
         return send(recorded(member), message, message instanceof Message.Ping ? Attempt.FIRST : Attempt.REPLY);
     }
 
-    /** Sends such a message to the signed address. */
+    /** Sends a SWIM message to the address that the member has signed in its advertisement. */
     void tell(Advertisement advert, Message message) {
         send(signed(advert), message, Attempt.REPLY);
     }
 
-    /** Sends a ping to the signed address, and never through a helper. */
+    /** Sends a ping to the address that the member has signed in its advertisement, never through a helper. */
     void ping(Advertisement advert) {
         addressing.signed(advert).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
     }
 
-    /** See {@code Messenger.send}. */
+    /** Sends a frame to the member with this boot id, through helpers if needed; see {@code Messenger.send}. */
     public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
         io.execute(() -> addressOf(boot).ifPresent(member -> send(recorded(member), type, payload, attempt)));
     }
 
-    /** See {@code Messenger.sendDirectly}. */
+    /** Sends a frame to the address that the member has signed; see {@code Messenger.sendDirectly}. */
     public void sendDirectly(Advertisement advert, FrameType type, byte[] payload) {
         io.execute(() -> send(signed(advert), type, payload, Attempt.REPLY));
     }
@@ -142,7 +142,7 @@ public final class Delivery {
         });
     }
 
-    /** Sends directly, by a detour, or both. Returns the bytes that went directly. */
+    /** Sends a frame directly, by a detour, or both ways. Returns the number of bytes sent directly. */
     private int choose(
             To to, FrameType type, Supplier<byte[]> payload, Attempt attempt, ToIntFunction<Contact> directly) {
         int bytes = to.direct.map(directly::applyAsInt).orElse(0);
@@ -159,7 +159,7 @@ public final class Delivery {
         return Optional.ofNullable(gossip.member(boot)).map(Member::contact);
     }
 
-    /** Returns the advertisement of a present member. A path that depends on it cannot wait for the next snapshot. */
+    /** Returns a member's advertisement. Decodes it ahead of the next snapshot if the member's path depends on it. */
     private Optional<Advertisement> runOf(long boot) {
         return gossip.reported(boot)
                 .or(() -> Optional.ofNullable(gossip.member(boot))
@@ -167,7 +167,7 @@ public final class Delivery {
                         .map(member -> GossipMember.of(member, null, addressing::learn).advertisement));
     }
 
-    /** What comes straight from other members. */
+    /** Receives the frames that come straight from other members, and notes that their senders were heard. */
     private final class Inbox implements GossipIo.Receiver {
         @Override
         public void message(Contact from, Message message) {

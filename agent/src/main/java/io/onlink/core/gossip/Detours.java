@@ -21,25 +21,25 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends gossip through a third member, the helper, where the direct path is broken. So a member stays alive everywhere if each other one
- * reaches it directly or through one helper. Of the driver's thread.
+ * Sends gossip through a third member, the helper, where the direct path is broken. So a member stays alive everywhere
+ * if every other member reaches it directly or through one helper. Only the gossip thread uses this class.
  *
- * <p>Every frame also goes directly, unless shared NAT prevents that. A question that is repeated because it has no answer goes through some helpers too. Both ends then use
- * the helper that worked for {@link #LIFETIME}.
+ * <p>Every frame also goes directly, if a direct path exists. A request that is repeated for lack of an answer goes
+ * through some helpers too. Both ends then keep using the helper that worked, for {@link #LIFETIME}. A detour frame is:
  *
  * <pre>
  * flags (1) | type of the frame (1) | boot id (8) | address (4) | port (2) | its payload
  * </pre>
  *
- * The contact is the receiver on the way to the helper, and the sender on the way from it.
+ * Boot id, address and port name the receiver on the way to the helper, and the sender on the way from it.
  *
- * <p>A node that does not hear the other end at all expects more broken paths. So it also uses that helper for all members that it has
- * not heard lately.
+ * <p>A node that does not hear the other end at all expects more broken paths. So it also uses that helper for all
+ * members that it has not heard lately.
  */
 public final class Detours {
     static final long PATIENCE = Attempt.PATIENCE.toNanos();
 
-    /** A question that comes this long after an unanswered one is a new one. */
+    /** After this many nanoseconds, an unanswered request or a directly heard frame counts as forgotten. */
     private static final long FORGOTTEN = TimeUnit.SECONDS.toNanos(12);
 
     static final long LIFETIME = TimeUnit.SECONDS.toNanos(30);
@@ -49,15 +49,15 @@ public final class Detours {
     /** Flag: the frame comes from the helper. */
     private static final int PASSED_ON = 1;
 
-    /** Flag: the frame is a repeated question, so its sender has got no answer directly. */
+    /** Flag: the sender needs the detour, because it has no direct path or has got no answer on that path. */
     private static final int NEEDED = 2;
 
-    /** The maximum number of members that are remembered as heard directly, and of those that are remembered otherwise. */
+    /** The maximum number of helpers in {@link #direct}. {@link #MAX_KNOWN} limits the other two maps. */
     private static final int MAX_DIRECT = 16;
 
     private static final int MAX_KNOWN = 1024;
 
-    /** Frames whose meaning does not depend on the address that they come from. */
+    /** The frame types that may take a detour, because their meaning does not depend on their source address. */
     private static final Set<FrameType> PASSABLE = EnumSet.of(
             FrameType.MEMBERSHIP,
             FrameType.REQUEST,
@@ -66,37 +66,37 @@ public final class Detours {
             FrameType.RECEIPT,
             FrameType.FALLBACK);
 
-    /** These also go through a helper if there is no direct path. Such a helper advertises {@code KNOWS_SHARED_NAT}. */
+    /** The frame types that take a detour only without a direct path. The helper needs {@code KNOWS_SHARED_NAT}. */
     private static final Set<FrameType> WITHOUT_PATH = EnumSet.of(FrameType.SUBNET_ACK, FrameType.UNANSWERED);
 
-    /** A helper that has passed on a frame this lately is probably still alive. */
+    /** A helper that has passed on a frame within this many nanoseconds is probably still alive. */
     private static final long RECENT = TimeUnit.SECONDS.toNanos(2);
 
     private final LongSupplier clock;
     private final RandomGenerator random;
     private final Members members;
 
-    /** When helpers were heard directly, the latest last. */
+    /** When each possible helper was last heard directly, by boot id. The most recent entry is last. */
     private final Map<Long, Long> direct = new LinkedHashMap<>();
 
-    /** When the first question was sent since the member was last heard, by boot id. */
+    /** When the first request was sent to each member since that member was last heard, by boot id. */
     private final Map<Long, Long> waitingSince = new LinkedHashMap<>();
 
     /** The last helper that worked for each member. */
     private final Map<Long, Detour> known = new LinkedHashMap<>();
 
-    /** The last detour to a member that is not heard directly. A lost packet is no reason to expect more broken paths. */
+    /** The last detour to a member that is not heard directly. Detours after a mere lost packet do not count. */
     private @Nullable Detour latest;
 
     private record Detour(long member, long helper, long at) {}
 
-    /** What the driver knows. */
+    /** Lets {@link Detours} look up members, send frames, and deliver the frames that arrive. */
     public interface Members {
-        /** Where packets for a present member go; null unless it advertises {@code DETOURS}. */
+        /** Returns where packets for this member go. Null if it has no direct path or lacks {@code DETOURS}. */
         @Nullable
         Contact helper(long boot);
 
-        /** The boot id of any member; 0 if there is none. */
+        /** Returns the boot id of a random live member, or 0 if there is none. */
         long any(RandomGenerator random);
 
         /** Sends a {@link FrameType#DETOUR}. */
@@ -112,7 +112,7 @@ public final class Detours {
         this.random = random;
     }
 
-    /** Something has come straight from this member. */
+    /** Notes that a frame has come straight from this member, so the direct path from it works. */
     void heard(Contact from) {
         waitingSince.remove(from.boot());
         latest = latest != null && latest.member == from.boot() ? null : latest;
@@ -123,7 +123,7 @@ public final class Detours {
         }
     }
 
-    /** Sends copies of a frame that has gone directly, if that may not be enough. */
+    /** Sends copies of a directly sent frame through helpers, if the direct path may be broken. */
     void sent(Contact to, FrameType type, Supplier<byte[]> payload, Attempt attempt) {
         if (to.boot() == 0 || !PASSABLE.contains(type)) {
             return;
@@ -133,9 +133,9 @@ public final class Detours {
     }
 
     /**
-     * Sends a frame for which there is no direct path. A search among all members would mostly pick hosts that have no path either.
+     * Sends a frame through a helper because no direct path exists, and through up to three if an answer is overdue.
      *
-     * @param candidates the members that have a path to both ends, the best one first
+     * @param candidates the members with a path to both ends, the best first. Random members would mostly have none
      */
     void sendWithoutPath(Contact to, FrameType type, Supplier<byte[]> payload, Attempt attempt, List<Long> candidates) {
         if (to.boot() == 0 || candidates.isEmpty() || !mayPass(type)) {
@@ -161,7 +161,7 @@ public final class Detours {
         return PASSABLE.contains(type) || WITHOUT_PATH.contains(type);
     }
 
-    /** Notes a question, and returns whether an earlier one has no answer. */
+    /** Notes when a request is sent to this member. Returns whether an earlier request is still unanswered. */
     private boolean isUnanswered(long boot, Attempt attempt) {
         long now = clock.getAsLong();
         boolean question = attempt != Attempt.REPLY;
@@ -169,7 +169,7 @@ public final class Detours {
             waitingSince.put(boot, now);
             trim(waitingSince.keySet(), MAX_KNOWN);
         }
-        // Over a one-way path the member is heard all the time, so only a repeat shows that it gets no questions.
+        // Over a one-way path the member is heard all the time, so only a repeat shows that it gets no requests.
         return attempt == Attempt.REPEAT || (question && isOverdue(boot));
     }
 
@@ -190,7 +190,10 @@ public final class Detours {
         return waited >= PATIENCE && waited < FORGOTTEN;
     }
 
-    /** A node that needs one detour may need more, and most of its frames are not repeated. */
+    /**
+     * Returns the helper that gets a copy of each frame for this member, if any. A member that is not heard directly
+     * gets the {@link #latest} helper: a node that needs one detour may need more, and most frames are never repeated.
+     */
     private Set<Long> inUse(long boot) {
         Detour detour = known.get(boot);
         detour = isFresh(detour) || direct.containsKey(boot) ? detour : latest;
@@ -201,7 +204,7 @@ public final class Detours {
         return detour != null && clock.getAsLong() - detour.at < LIFETIME;
     }
 
-    /** The helper that has worked, one that this node hears, and any member. */
+    /** Returns the helpers to try: the last that worked, one that this node hears directly, and a random member. */
     private Set<Long> toTry(long boot) {
         Set<Long> helpers = new LinkedHashSet<>();
         Optional.ofNullable(known.getOrDefault(boot, latest)).ifPresent(detour -> helpers.add(detour.helper));
@@ -215,7 +218,7 @@ public final class Detours {
         return helpers;
     }
 
-    /** Takes the payload of a {@link FrameType#DETOUR}. Returns false if it is malformed. */
+    /** Forwards the payload of a {@link FrameType#DETOUR}, or delivers it here. Returns false if it is malformed. */
     public boolean receive(Contact from, byte[] frame) {
         if (frame.length < HEADER_BYTES) {
             return false;

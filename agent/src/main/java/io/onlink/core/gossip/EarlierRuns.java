@@ -9,15 +9,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the runs that a later run of the same host has ended. Only one agent can listen at an address, and a node key signs a higher
- * generation at each start. So the earlier run needs no suspicion.
+ * Finds the runs that have ended because a later run of the same host has started. Only one agent can listen at an
+ * address, and a node key signs a higher generation at each start. So gossip can drop the earlier run without
+ * suspecting it first.
  *
  * <p>The same node key must have signed both claims, and they must have the same address.
  */
 final class EarlierRuns {
     private EarlierRuns() {}
 
-    /** The boot ids of such runs among the members. {@code self} is this node's advertisement with its key, and {@code here} its address. */
+    /**
+     * Returns the boot ids of the replaced runs. {@code self} is this node's advertisement, including its node key, and
+     * {@code here} is its address.
+     */
     static List<Long> among(Collection<GossipMember> members, Advertisement self, Contact here) {
         Map<Contact, List<GossipMember>> byAddress = new HashMap<>();
         for (GossipMember member : members) {
@@ -41,7 +45,10 @@ final class EarlierRuns {
         return later.advertisement != null && later.isReachable() && ends(later.advertisement, run) && later.isSigned();
     }
 
-    /** A run that has lost its seniority takes it from the earlier run, so that one stays until then. */
+    /**
+     * Returns whether {@code later} replaces {@code run}. A later run that has lost its seniority takes it over from
+     * the earlier run, so the earlier run stays until then.
+     */
     private static boolean ends(Advertisement later, GossipMember run) {
         Advertisement earlier = run.advertisement;
         return earlier != null

@@ -13,14 +13,14 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * The world outside of a {@link GossipDriver}: sockets, threads and the clock. Production has {@code GossipSockets}, the
- * simulation a model network.
+ * Gives a {@link GossipDriver} its sockets, thread and clock. Production uses {@code GossipSockets}, and the simulation
+ * uses a model network.
  *
- * <p>Every task, message and result is delivered on one thread, the driver's.
+ * <p>Every task, message and result is delivered on the gossip thread.
  */
 public interface GossipIo {
 
-    /** Receives what arrives. */
+    /** Receives the messages and frames that arrive from other agents. */
     interface Receiver {
         void message(Contact from, Message message);
 
@@ -29,10 +29,10 @@ public interface GossipIo {
             return true;
         }
 
-        /** A frame of another type has come straight from this run. */
+        /** Notes that a frame other than a SWIM message has come straight from this run. */
         default void heard(Contact from) {}
 
-        /** This run has repeated its request for a session. */
+        /** Notes that this run has repeated its request for a session, so the last answer was lost or late. */
         default void waiting(Contact from) {}
     }
 
@@ -41,10 +41,10 @@ public interface GossipIo {
         void cancel();
     }
 
-    /** What came of trying to connect to a host. */
+    /** The result of trying to connect to a host's gossip port. */
     enum Answer {
         ACCEPTED_OR_REFUSED,
-        /** An attempt has failed on this host. */
+        /** The attempt has failed locally, for example without a route, so it says nothing about the peer. */
         NOT_SENT
     }
 
@@ -58,7 +58,7 @@ public interface GossipIo {
      */
     void open(Receiver receiver) throws MembershipException;
 
-    /** Runs the task on the driver's thread; does nothing after {@link #close}. Any thread. */
+    /** Runs the task on the gossip thread, or does nothing after {@link #close}. Any thread may call this. */
     void execute(Runnable task);
 
     Timer schedule(Runnable task, long nanos);
@@ -75,33 +75,34 @@ public interface GossipIo {
     }
 
     /**
-     * Tries to connect to the peer's gossip port. A silent host gives no result. The caller ends the attempts by cancelling it.
+     * Sends a liveness probe: TCP connection attempts to the peer's gossip port. The future does not complete while the
+     * host is silent. The caller ends the attempts by cancelling the future.
      *
-     * @param took told how many milliseconds the answer took
+     * @param took receives the number of milliseconds that the answer took
      */
     CompletableFuture<Answer> connect(Contact peer, LongConsumer took);
 
-    /** The same from another address of this host. */
+    /** Sends a liveness probe like {@link #connect}, but from the given address of this host. */
     CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer);
 
-    /** The bytes that say what this node is. */
+    /** Encodes this node's advertisement for gossip, without a signature. */
     default byte[] encode(Advertisement self) {
         return AdvertisementCodec.encode(self);
     }
 
-    /** Members should be at these addresses and no others. Packets from there with an unknown key are worth a warning. */
+    /** Sets the addresses where members are expected. A packet from there with an unknown key gets a warning. */
     default void expect(Predicate<InetAddress> addresses) {}
 
-    /** The runs with these boot ids are behind shared NAT, so they have to open the connections for long messages. */
+    /** Sets which runs, by boot id, cannot accept connections, and so must open them to get long messages. */
     default void callsBack(LongPredicate boots) {}
 
     void close();
 
-    /** For how many nanoseconds the driver's thread has been reading datagrams without a break. Its timers wait meanwhile. */
+    /** Returns for how many nanoseconds the gossip thread has read datagrams without a break, delaying its timers. */
     default long backlog() {
         return 0;
     }
 
-    /** This process gets too little CPU time: repetitions should wait this many nanoseconds longer. 0 ends that. */
+    /** Delays repeated handshakes, because this process gets too little CPU time. In nanoseconds; 0 ends the delay. */
     default void overloaded(long delay) {}
 }

@@ -19,18 +19,18 @@ final class GossipMember extends Member {
 
     final io.onlink.core.gossip.swim.Member held;
 
-    /** Null if it cannot be decoded; {@link #malformed} has the reason. */
+    /** The decoded advertisement, or null if it cannot be decoded. {@link #malformed} then has the reason. */
     final @Nullable Advertisement advertisement;
 
     final String malformed;
 
-    /** Whether it has been a suspect ever since this node learned of it. */
+    /** Whether this member has been a suspect ever since this node learned of it. */
     final boolean alwaysSuspected;
 
-    /** Atomix computes it from all fields, for each member in each report. */
+    /** The cached hash code. Atomix would compute it from all fields, for each member in each snapshot. */
     private final int hash;
 
-    /** Null until it is needed. */
+    /** The cached result of {@link #isSigned}, or null before the first call. */
     private @Nullable Boolean signed;
 
     private GossipMember(
@@ -46,12 +46,12 @@ final class GossipMember extends Member {
         this.hash = super.hashCode();
     }
 
-    /** Converts a member. Reuses the former object if nothing has changed, and its advertisement if that is the same. */
+    /** Converts SWIM's record of a member. Reuses {@code before}, or its decoded advertisement, if unchanged. */
     static GossipMember of(io.onlink.core.gossip.swim.Member held, @Nullable GossipMember before) {
         return of(held, before, UnaryOperator.identity());
     }
 
-    /** The same; {@code localize} gets each new advertisement. */
+    /** Converts SWIM's record of a member, and applies {@code localize} if the advertisement is new. */
     static GossipMember of(
             io.onlink.core.gossip.swim.Member held,
             @Nullable GossipMember before,
@@ -87,7 +87,7 @@ final class GossipMember extends Member {
         return new GossipMember(held, read, reason, neverAlive);
     }
 
-    /** Whether a node key has signed its advertisement. */
+    /** Returns whether a node key has signed this member's advertisement. */
     boolean isSigned() {
         if (signed == null) {
             signed = advertisement != null
@@ -96,7 +96,7 @@ final class GossipMember extends Member {
         return signed;
     }
 
-    /** The form for Atomix, with the boot id in the host name: {@code 172.16.165.33~00c0ffee00c0ffee}. */
+    /** Returns the Atomix address, whose host name has the boot id: {@code 172.16.165.33~00c0ffee00c0ffee}. */
     static Address address(Contact contact) {
         return Address.from(contact.ip() + "~" + id(contact.boot()).id(), contact.port());
     }
@@ -105,7 +105,7 @@ final class GossipMember extends Member {
         return MemberId.from(HexFormat.of().toHexDigits(boot));
     }
 
-    /** For messages about a member without a name: {@code 00c0ffee00c0ffee at 172.16.165.33:5114}. */
+    /** Describes this member in messages when its name is unknown: {@code 00c0ffee00c0ffee at 172.16.165.33:5114}. */
     String text() {
         return id().id() + " at " + held.contact().ip() + ":" + held.contact().port();
     }

@@ -13,12 +13,12 @@ import java.util.Optional;
  * The settings of gossip, already validated.
  *
  * @param bind local address of both sockets, or 0.0.0.0 for all addresses; peers then use the node IP
- * @param port of UDP and TCP, 1 to 65535
+ * @param port the UDP and TCP port, 1 to 65535
  * @param seeds the nodes to join the mesh through; this node may be among them
  * @param self this node's first advertisement
  * @param keyring the mesh keys at the start
  * @param remembered peers of the previous run, which are contacted in addition to the seeds
- * @param keys sign the advertisements; empty if they have no node key
+ * @param keys the secrets that sign the advertisements; empty if this run has no node key
  */
 public record GossipSettings(
         Ipv4 bind,
@@ -29,12 +29,12 @@ public record GossipSettings(
         List<Advertisement> remembered,
         Optional<RunKeys> keys) {
 
-    /** The address of this node's gossip on its link. */
+    /** Returns the local address of this node's gossip: the bind address, or the node IP if that is 0.0.0.0. */
     public Contact endpoint() {
         return new Contact(bind.equals(Ipv4.ANY) ? self.nodeIp() : bind, port, self.boot());
     }
 
-    /** The address in this node's member record. */
+    /** Returns the address in this node's member record: its public address if it has one, else {@link #endpoint}. */
     public Contact advertised() {
         return site().nat()
                 .map(nat -> new Contact(nat.publicIp(), port, self.boot()))

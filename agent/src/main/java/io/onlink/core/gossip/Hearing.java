@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What this host has heard from other nodes lately. That tells a dead peer from a host that is cut off itself. For the thread of gossip. */
+/**
+ * Records when this host last heard another node, and which nodes it heard. That distinguishes a dead peer from this
+ * host being cut off. Only the gossip thread uses this class.
+ */
 public final class Hearing {
     private static final long CUT_OFF_AFTER = TimeUnit.SECONDS.toNanos(5);
 
@@ -24,7 +27,7 @@ public final class Hearing {
         this.heardAt = clock.getAsLong();
     }
 
-    /** A message has come straight from this node. */
+    /** Notes that a message has come straight from the node at {@code from}. */
     public void heard(Contact from) {
         heardHost();
         Contact node = from.anyBoot();
@@ -33,7 +36,7 @@ public final class Hearing {
         }
     }
 
-    /** The kernel of another node has answered. */
+    /** Notes a sign of life from any other host, such as its kernel's answer to a liveness probe. */
     public void heardHost() {
         heardAt = clock.getAsLong();
     }
@@ -47,7 +50,7 @@ public final class Hearing {
         return clock.getAsLong() - heardAt > CUT_OFF_AFTER;
     }
 
-    /** The node that was heard last, apart from this one. */
+    /** Returns the most recently heard node other than {@code node}. */
     public Optional<Contact> latestBesides(Contact node) {
         return latest.stream().filter(other -> !other.equals(node)).findFirst();
     }

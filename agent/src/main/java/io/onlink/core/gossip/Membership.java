@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The gossip cluster as the agent sees it. */
+/**
+ * The agent's interface to gossip: it joins the mesh, advertises this node, and knows the other members. Any thread may
+ * call its methods.
+ */
 public interface Membership extends AutoCloseable {
     /**
      * Opens the sockets and joins. Returns when the sockets are bound, whether or not another node answers.
@@ -21,72 +24,74 @@ public interface Membership extends AutoCloseable {
     /** Replaces what this node says about itself, and gossips it at once. */
     void advertise(Advertisement self);
 
-    /**
-     * The addresses of the seeds as they were last resolved, this node's included if it is a seed. Any thread; resolves
-     * nothing.
-     */
+    /** Returns the seeds' addresses as last resolved, including this node's if it is a seed. Makes no DNS lookup. */
     Set<Ipv4> seeds();
 
-    /** Replaces the seeds that were found at run time. They count besides the configured ones, and may include this node. Any thread. */
+    /** Replaces the seeds that were found at run time. They add to the configured seeds, and may include this node. */
     default void discovered(Set<Ipv4> seeds) {}
 
-    /** Whether gossip knows another member, or knows that there is none. Any thread. */
+    /** Returns whether gossip knows another member, or knows that there is none. */
     default boolean hasJoined() {
         return true;
     }
 
-    /** The other members that gossip holds alive. Any thread. */
+    /** Returns the advertisements of the other members that gossip considers alive. */
     default List<Advertisement> alive() {
         return List.of();
     }
 
-    /** Where this node looks for the mesh: its seeds, and up to 100 addresses at which it last knew members. Any thread. */
+    /** Returns where this node looks for the mesh: its seeds, and up to 100 addresses where it last knew members. */
     default List<Contact> places() {
         return List.of();
     }
 
-    /** Whether this node has no seed but itself. It may then take its view for complete before the members have found it. Any thread. */
+    /**
+     * Returns whether this node has no seed but itself. Such a node may consider its member list complete before the
+     * other members have found it.
+     */
     default boolean isOnlySeed() {
         return false;
     }
 
-    /** Whether gossip holds no other member alive. Any thread. */
+    /** Returns whether gossip considers no other member alive. */
     default boolean isAlone() {
         return false;
     }
 
-    /** How much longer each step of gossip takes because this host is overloaded, in nanoseconds: 0 to 4 s. Any thread. */
+    /** Returns how much longer each step of gossip takes because this host is overloaded, in nanoseconds: 0 to 4 s. */
     default long overloadDelay() {
         return 0;
     }
 
-    /** How much longer the mesh needs for that reason to agree on a change, in nanoseconds: 0 to 60 s. Any thread. */
+    /** Returns how much longer agreeing on a change takes while this host is overloaded, in nanoseconds: 0 to 60 s. */
     default long agreementDelay() {
         return 15 * overloadDelay();
     }
 
     /**
-     * Asks the agent at the claim's address whether the claim is its own. If so, it comes to {@link Listener#confirmed} after 1 to 4 s.
+     * Asks the agent at the address of {@code advert} whether that claim is its own. If it is, {@link
+     * Listener#confirmed} receives the claim after 1 to 4 s.
      *
-     * @param known the claim that it would replace, or itself. That run is asked too, and must not answer with another claim
+     * @param known the claim that {@code advert} would replace, or {@code advert} itself. The run of {@code known} is
+     *     asked too, and must not answer with a claim other than {@code advert}
      */
     default void confirm(Advertisement advert, Advertisement known) {}
 
-    /** Sends a frame to the address that a member has signed. The frame can be lost. Any thread may call this. */
+    /** Sends a frame to the address that a member has signed. The frame can be lost. */
     default void send(Advertisement to, FrameType type, byte[] payload) {}
 
-    /** Sends the record of {@code member} to another member at once. It can be lost. Any thread may call this. */
+    /** Sends the record of {@code member} to the member {@code to} at once. The message can be lost. */
     default void introduce(Advertisement member, Advertisement to) {}
 
-    /** Sends a ping straight to the peer. Its answer decides nothing; see {@link #unansweredPings}. Any thread. */
+    /** Sends a ping straight to the peer. A missing answer raises no suspicion; see {@link #unansweredPings}. */
     default void ping(Advertisement advert) {}
 
-    /** How often {@link #ping} was called since the last message that came directly from the peer. Any thread. */
+    /** Returns how often {@link #ping} was called since the last message that came directly from the peer. */
     default int unansweredPings(Advertisement advert) {
         return 0;
     }
 
-    /** The address from which the gossip of this run has come in the last 25 s. Any thread. */
+    /** Returns the address from which the gossip of the run with this boot id has come in the last 25 s. */
     default Optional<Ipv4> sourceOf(long boot) {
         return Optional.empty();
     }
@@ -98,19 +103,19 @@ public interface Membership extends AutoCloseable {
     @Override
     void close();
 
-    /** Told of changes. All calls come from one thread of the membership, and must return quickly. */
+    /** Learns of changes in the membership. All calls come on the gossip thread, and must return quickly. */
     interface Listener {
         /**
-         * Everything gossip knows, after something in it has changed.
+         * Receives a complete snapshot of the membership after it has changed.
          *
-         * @param eventAt when the first of these changes came in, by {@link System#nanoTime}
+         * @param eventAt when the first change since the previous snapshot came in, by {@link System#nanoTime}
          */
         void gossip(MembershipSnapshot snapshot, long eventAt);
 
         /** A message has come directly from the run with this boot id, sealed with one of the present keys. */
         default void heard(Ipv4 address, long boot) {}
 
-        /** See {@link Membership#confirm}. */
+        /** Receives a claim that its agent has confirmed as its own, after a call of {@link Membership#confirm}. */
         default void confirmed(Advertisement advert) {}
     }
 }

@@ -19,14 +19,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells {@link Swim} where to look for the mesh: at the seeds, and where the previous run knew members. If there is nobody to find, this node
- * starts a mesh of its own. For the thread of gossip.
+ * Tells {@link Swim} where to look for the mesh: at the seeds, and where the previous run knew members. If there is
+ * nobody to find, this node starts a mesh of its own. It runs on the gossip thread.
  */
 final class MeshSearch {
-    /** How long the only seed tries the members of the previous run before it starts a mesh of its own, in seconds. */
+    /** How many seconds a node that is the only seed looks for its previous members before it starts a new mesh. */
     static final int REJOIN_SECONDS = 30;
 
-    /** So many places of the previous run are tried at once. If hosts that boot together tried all, each pair would exchange its lists. */
+    /**
+     * How many addresses from the previous run are tried at first. If hosts that boot together tried all addresses,
+     * each pair would exchange its member lists.
+     */
     static final int FIRST_PLACES = 3;
 
     private final GossipIo io;
@@ -38,22 +41,22 @@ final class MeshSearch {
     private final Runnable report;
     private Supplier<List<Contact>> seedAddresses = List::of;
 
-    /** Where the previous run knew members; empty once a member is heard. */
+    /** The addresses where the previous run knew members. The list is emptied once the member list is complete. */
     private List<Contact> rejoin = List.of();
 
-    /** How many of them are tried. */
+    /** How many addresses of {@link #rejoin} are being tried. */
     private int tried = FIRST_PLACES;
 
-    /** {@link #rejoin} with the private addresses of neighbours. Their public addresses may be placeholders. */
+    /** A copy of {@link #rejoin} with neighbours' private addresses, as their public addresses may be placeholders. */
     private volatile List<Contact> rejoinDirectly = List.of();
 
     /** Whether this node still waits for a member of the previous run. */
     private boolean rejoining;
 
-    /** Null from a report until a stranger's packet needs it. */
+    /** The cached {@link #expectedAddresses}. {@link #update} clears it, and a stranger's packet fills it again. */
     private @Nullable Set<InetAddress> expected;
 
-    /** {@code step} runs a call of the protocol with the time, and sends its messages. {@code report} publishes the members. */
+    /** {@code step} calls {@link Swim} with the time, and sends its messages. {@code report} publishes a snapshot. */
     MeshSearch(
             GossipIo io,
             Swim swim,
@@ -71,7 +74,7 @@ final class MeshSearch {
         this.report = report;
     }
 
-    /** {@code discovered} gives the addresses of the seeds, and {@code remembered} has the peers of the previous run. */
+    /** Starts the search. {@code discovered} gives the seeds, and {@code remembered} has the previous run's peers. */
     void start(Supplier<List<Contact>> discovered, List<Advertisement> remembered, RandomGenerator random) {
         seedAddresses = discovered;
         io.expect(this::expects);
@@ -93,7 +96,7 @@ final class MeshSearch {
         }
     }
 
-    /** To be called before each report. Returns whether this node has nobody to wait for. */
+    /** Updates the search before each snapshot. Returns whether this node has no seed or member to wait for. */
     boolean update() {
         expected = null;
         if (swim.complete() && !rejoin.isEmpty()) {
@@ -114,7 +117,7 @@ final class MeshSearch {
         report.run();
     }
 
-    /** See {@link Membership#places}. Any thread. */
+    /** Returns where this node looks for the mesh; see {@link Membership#places}. Any thread may call this. */
     List<Contact> places() {
         return Stream.of(seeds.endpoints(), rejoinDirectly, rejoinPlaces.latest())
                 .flatMap(Collection::stream)
@@ -129,7 +132,7 @@ final class MeshSearch {
         step.accept(now -> swim.seeds(now, places));
     }
 
-    /** Doubles the number of tried places each second, until it covers all of them. */
+    /** Doubles the number of tried addresses each second, until all of {@link #rejoin} are tried. */
     private void tryMorePlacesLater() {
         if (tried < rejoin.size()) {
             var unused = io.schedule(
@@ -158,7 +161,10 @@ final class MeshSearch {
         return expected.contains(address);
     }
 
-    /** Where members should be. A run that has just begun has heard none, and its key may differ from theirs. */
+    /**
+     * Returns the addresses where members should be. They include the seeds and the previous run's members, because a
+     * new run has heard no member yet, and its mesh key may differ from theirs.
+     */
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();
         seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));

@@ -17,19 +17,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where gossip looks for the mesh besides the seeds. Of the driver's thread.
+ * Manages the addresses at which gossip looks for the mesh besides the seeds. It runs on the gossip thread.
  *
- * <p>Of the addresses at which short-lived members were lost, only the latest stay. Otherwise they would take nearly all attempts to
- * rejoin, and a split between lasting hosts would need hours to heal.
+ * <p>It keeps only the latest addresses of lost short-lived members. Otherwise those addresses would take nearly all
+ * attempts to rejoin, and a split between lasting hosts would need hours to heal.
  */
 public final class RejoinPlaces {
     /** The maximum number of addresses of the previous run that are tried like seeds. */
     static final int MAX_FIRST = 50;
 
-    /** In a large mesh they are fewer, because each answers with all members. This limits the sum. */
+    /** The limit on tried addresses times members. Each address answers with all members, so large meshes try fewer. */
     private static final int MAX_RECORDS = 10_000;
 
-    /** Enough to heal a split in a mesh that has short-lived hosts only. */
+    /** How many addresses of lost short-lived members are kept: enough to heal a split among such hosts alone. */
     static final int MAX_EPHEMERAL = 8;
 
     private final Swim swim;
@@ -61,7 +61,7 @@ public final class RejoinPlaces {
                 .distinct()
                 .collect(Collectors.toCollection(ArrayList::new));
         known.removeIf(swim.self().contact().anyBoot()::equals);
-        // The file begins with the members that were present. After a leave there are no peers.
+        // After a leave there are no stored peers. The stored addresses begin with the members that were present.
         Set<Contact> likely =
                 Set.copyOf(peers.isEmpty() ? known.stream().limit(MAX_FIRST).toList() : ofPeers);
         List<Contact> some = new ArrayList<>(known);
@@ -74,7 +74,7 @@ public final class RejoinPlaces {
                 .toList();
     }
 
-    /** The address of a node for hosts outside its private network. */
+    /** Returns the gossip address at which hosts outside a node's private network reach that node. */
     public static Contact of(Advertisement node) {
         return new Contact(node.publicGossipIp(), node.gossipPort(), 0);
     }
@@ -84,9 +84,9 @@ public final class RejoinPlaces {
     }
 
     /**
-     * Stores the addresses for the next run. That run finds short-lived members among its stored peers.
+     * Stores the rejoin targets for the next run, except short-lived members, which that run finds in its stored peers.
      *
-     * @param isolated whether this host hears no member; it then goes on contacting all
+     * @param isolated whether this host hears no member; it then keeps contacting all lost short-lived members
      */
     void keep(boolean isolated) {
         ephemeral.removeIf(place -> !swim.isRejoinTarget(place));
@@ -95,8 +95,8 @@ public final class RejoinPlaces {
                     .limit(Math.max(0, ephemeral.size() - MAX_EPHEMERAL))
                     .forEach(swim::dropRejoinTarget);
         }
-        // Only a neighbour can contact a host behind shared NAT. The next run could not recognize a placeholder in the
-        // file.
+        // Placeholders are not stored, because the next run could not recognize them. Only a neighbour can contact such
+        // a host, so other hosts drop it as a target.
         Map<Boolean, List<Contact>> targets =
                 swim.rejoinTargets().stream().collect(Collectors.partitioningBy(addressing::isPlaceholder));
         targets.getOrDefault(true, List.of()).stream()
@@ -107,7 +107,7 @@ public final class RejoinPlaces {
         store.keep(all.stream().filter(place -> !ephemeral.contains(place)).toList());
     }
 
-    /** The addresses at which members were lost last. Any thread. */
+    /** Returns the last {@link #MAX_FIRST} rejoin targets, ending with the latest losses. Any thread may call this. */
     List<Contact> latest() {
         return latest;
     }

@@ -7,10 +7,10 @@ import java.util.random.RandomGenerator;
 /**
  * The secrets of one run.
  *
- * @param leaveToken the run reveals it when it leaves
+ * @param leaveToken a random secret that the run reveals when it leaves, to prove that the leave is its own
  */
 public record RunKeys(NodeKeyPair node, Bytes leaveToken) {
-    /** For a new run. Outside of tests, the generator must be a secure one. */
+    /** Creates the secrets of a new run, with a new leave token. Outside of tests, {@code random} must be secure. */
     public static RunKeys of(NodeKeyPair node, RandomGenerator random) {
         return new RunKeys(node, newToken(random));
     }
@@ -21,7 +21,7 @@ public record RunKeys(NodeKeyPair node, Bytes leaveToken) {
         return Bytes.of(token);
     }
 
-    /** It follows from the token, so a signed advertisement vouches for that too. */
+    /** Returns the boot id, a hash of node key and leave token. A signed boot id thus vouches for the token too. */
     public long boot() {
         return node.key().bootOf(leaveToken.toArray());
     }

@@ -68,7 +68,7 @@ final class Seeds {
 
     private volatile boolean awaitsDiscovery;
 
-    /** When the next lookup is due. Used by the event loop only, like {@link #backoff}. */
+    /** When the next DNS lookup is due. Only the gossip thread uses this field and {@link #backoff}. */
     private long nextLookupAt;
 
     private long backoff = MIN_BACKOFF_NANOS;
@@ -77,7 +77,7 @@ final class Seeds {
         this(seeds, self, self.ip(), lookup);
     }
 
-    /** For a node that also has a public address. */
+    /** Creates the seed list of a node that also recognizes itself by the address {@code publicIp}. */
     Seeds(List<Seed> seeds, Contact self, Ipv4 publicIp, Lookup lookup) {
         this.publicIp = publicIp;
         this.lookup = lookup;
@@ -92,7 +92,7 @@ final class Seeds {
         allResolved = !hasNames();
     }
 
-    /** Also true for loopback, because many hosts resolve their own name to {@code 127.0.1.1} (/etc/hosts). */
+    /** Returns whether a seed is this node. Loopback counts, as /etc/hosts often maps the own name to 127.0.1.1. */
     private boolean isSelf(Contact seed) {
         boolean loopback = seed.ip().isLoopback() && !self.ip().isLoopback();
         return seed.port() == self.port()
@@ -110,7 +110,7 @@ final class Seeds {
         awaitsDiscovery = true;
     }
 
-    /** They have this node's port. */
+    /** Replaces the seeds that were found at run time. They are assumed to use this node's gossip port. */
     void discovered(Set<Ipv4> addresses) {
         discovered = addresses.stream()
                 .map(address -> new Contact(address, self.port(), 0))
@@ -119,7 +119,7 @@ final class Seeds {
         awaitsDiscovery = false;
     }
 
-    /** The known IP addresses of all seeds, including this node if it is one. */
+    /** Returns the known IP addresses of the configured seeds, including this node if it is one. */
     Set<Ipv4> addresses() {
         Set<Ipv4> addresses = endpoints.stream().map(Contact::ip).collect(Collectors.toCollection(HashSet::new));
         if (selfIsSeed) {

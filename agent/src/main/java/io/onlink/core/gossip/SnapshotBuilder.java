@@ -60,8 +60,8 @@ final class SnapshotBuilder {
     }
 
     /**
-     * Whether the node of this run claims its subnets at another address now. Agents that restart one after the other pass an
-     * ended run on as a suspect, and it must not get the routes back.
+     * Returns whether another run of the same node claims the same subnets at a different address. Agents that restart
+     * one after the other pass an ended run on as a suspect, and that run must not get the routes back.
      */
     private static boolean hasMoved(Advertisement advert, List<Advertisement> alive) {
         return alive.stream()

@@ -19,7 +19,7 @@ import java.nio.channels.SocketChannel;
 public final class Sockets {
     private Sockets() {}
 
-    /** The sender of a packet, which has an IPv4 address. */
+    /** Returns the sender of a packet as a {@link Contact}. {@code from} must be an IPv4 address. */
     public static Contact sender(InetSocketAddress from, long boot) {
         return new Contact(Ip.of(from.getAddress().getAddress()).v4(), from.getPort(), boot);
     }
@@ -28,7 +28,7 @@ public final class Sockets {
         return address(contact.ip(), contact.port());
     }
 
-    /** Makes no DNS lookup. */
+    /** Returns the socket address for an IP address and a port, without a DNS lookup. */
     public static InetSocketAddress address(Ipv4 ip, int port) {
         try {
             return new InetSocketAddress(InetAddress.getByAddress(ip.bytes()), port);

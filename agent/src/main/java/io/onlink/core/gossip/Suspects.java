@@ -3,14 +3,14 @@ package io.onlink.core.gossip;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 
-/** Learns which members gossip may soon declare dead. All calls come on the thread of gossip. */
+/** Learns which members gossip may soon declare dead. All calls come on the gossip thread. */
 public interface Suspects {
-    /** The member has not answered a ping. */
+    /** Called when gossip begins to suspect a member, because it has not answered a ping. */
     default void suspected(Advertisement member) {}
 
-    /** Gossip hears the member at this address again. */
+    /** Called when the suspect at this address has turned out to be alive. */
     default void refuted(Contact member) {}
 
-    /** Gossip has a new member. */
+    /** Called when gossip has added a new member. */
     default void memberAppeared() {}
 }

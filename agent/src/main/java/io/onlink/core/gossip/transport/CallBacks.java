@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
-/** Sends long frames to hosts behind shared NAT. A datagram asks such a host to open the TCP connection. Used by the event loop only. */
+/**
+ * Sends long frames to hosts behind shared NAT, which cannot accept connections. A datagram asks such a host to open
+ * the TCP connection itself. Only the gossip thread uses this class.
+ */
 final class CallBacks {
-    /** How long both ends use a connection through shared NAT for new frames, in nanoseconds. The NAT may change its address at any time. */
+    /** How many nanoseconds both ends use a connection for new frames. A NAT may change its address at any time. */
     static final long USE = TimeUnit.SECONDS.toNanos(2);
 
-    /** Enough for a busy host: 5 s. */
+    /** How often a host is asked to connect. The calls take 5 s in all, which is enough for a busy host. */
     private static final int CALLS = 10;
 
     private static final long BETWEEN_CALLS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -33,7 +36,10 @@ final class CallBacks {
     private final Transport transport;
     private final OutboundStreams writer;
 
-    /** Both by boot id. {@link ConnectionLimits} and {@link SendQueueLimits} limit their sizes. */
+    /**
+     * The connections that members have opened, by boot id. {@link ConnectionLimits} limits the size of this map, and
+     * {@link SendQueueLimits} the size of {@link #waiting}.
+     */
     private final Map<Long, Accepted> accepted = new HashMap<>();
 
     private final Map<Long, List<Waiting>> waiting = new HashMap<>();
@@ -55,7 +61,7 @@ final class CallBacks {
     void send(Session to, byte[] text, OutboundStreams.Callback callback) {
         Accepted open = accepted.get(to.boot());
         if (open != null && System.nanoTime() - open.at < USE) {
-            // The first packet in each direction must be short.
+            // The opener goes first, because the receiver accepts only a short packet as the first on a connection.
             writer.write(open.stream, () -> transport.sessions.opener(to), error -> {});
             writer.write(open.stream, () -> transport.sessions.seal(to, text), callback);
             return;
@@ -80,7 +86,7 @@ final class CallBacks {
         var unused = EventLoops.schedule(transport.loop(), BETWEEN_CALLS, () -> call(to, frames, left - 1));
     }
 
-    /** A member has opened this connection. */
+    /** Remembers a connection that a member has opened, and sends the frames that wait for that member. */
     void accept(Session from, Channel stream) {
         Accepted open = new Accepted(stream, System.nanoTime());
         accepted.put(from.boot(), open);

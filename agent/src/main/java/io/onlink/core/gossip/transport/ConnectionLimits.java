@@ -9,15 +9,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Limits the inbound TCP connections and their memory. Each method returns the connections that the caller has to
- * close.
+ * Limits the inbound TCP connections and their memory. The methods that return a list return the connections that the
+ * caller has to close.
  *
- * <p>A connection is pending until a member's packet has come over it. Used by the event loop only.
+ * <p>A connection is pending until a member's packet has come over it. Only the gossip thread uses this class.
  */
 final class ConnectionLimits {
-    /**
-     * Maximum number of pending connections. The oldest one from an unknown address is closed first, else the oldest.
-     */
+    /** The maximum number of pending connections. The oldest is closed first, preferably from an unknown address. */
     static final int MAX_PENDING = 64;
 
     /** Maximum number of pending connections from one address. */
@@ -36,7 +34,7 @@ final class ConnectionLimits {
      */
     private record Source(InetAddress address, boolean known) {}
 
-    /** All three maps have the oldest entry first. */
+    /** The connections that have carried no member's packet yet. This map and the next two are ordered oldest first. */
     private final Map<Channel, Source> pending = new LinkedHashMap<>();
 
     private final Map<Long, Channel> members = new LinkedHashMap<>();
@@ -46,7 +44,7 @@ final class ConnectionLimits {
 
     private long incompleteBytes;
 
-    /** Adds a new connection. It may be the one to close. */
+    /** Adds a new connection as pending. Returns the connections to close, which may include the new one. */
     List<Channel> addPending(Channel channel, InetAddress address, boolean known) {
         List<Channel> sameAddress = pending(source -> source.address.equals(address));
         pending.put(channel, new Source(address, known));
@@ -68,9 +66,7 @@ final class ConnectionLimits {
                 .toList();
     }
 
-    /**
-     * Turns a pending connection into that of the member with this boot id. Replaces an older one of the same member.
-     */
+    /** Assigns a pending connection to a member. Returns what to close: its previous one, or the oldest if full. */
     List<Channel> addMember(Channel channel, long boot) {
         pending.remove(channel);
         Channel replaced = members.remove(boot);
@@ -88,7 +84,7 @@ final class ConnectionLimits {
         return excess;
     }
 
-    /** Sets the length of a connection's incomplete packet, or 0 if there is none. It may be the one to close. */
+    /** Sets the length of a connection's incomplete packet, or 0. Returns the connections to close, maybe this one. */
     List<Channel> setIncomplete(Channel channel, int bytes) {
         updateIncomplete(channel, bytes);
         List<Channel> excess = new ArrayList<>();

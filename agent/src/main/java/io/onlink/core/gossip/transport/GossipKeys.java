@@ -2,12 +2,12 @@ package io.onlink.core.gossip.transport;
 
 import io.onlink.base.crypto.Keyring;
 
-/** The mesh keys with which gossip seals its packets. Any thread. */
+/** Gives access to the mesh keys with which gossip seals its packets. Any thread may call these methods. */
 public interface GossipKeys {
-    /** Replaces the keys before any later task runs; sessions and members stay. */
+    /** Replaces the mesh keys before any later task of {@link #execute} runs. Sessions and members stay. */
     void keyring(Keyring keyring);
 
-    /** Runs the task on the thread of gossip. */
+    /** Runs the task on the gossip thread. */
     void execute(Runnable task);
 
     RetiredKeyUsers retiredKeyUsers();

@@ -15,10 +15,10 @@ import java.nio.channels.ServerSocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local address and port of gossip. Explains to the user why they cannot be used.
+ * The local address and port of gossip. If they cannot be opened, {@link #failed} explains the cause to the user.
  *
  * @param bind local address, or 0.0.0.0 for all
- * @param port of both UDP and TCP
+ * @param port the UDP and TCP port
  */
 record GossipPort(Ipv4 bind, int port) {
     /**
@@ -60,7 +60,7 @@ record GossipPort(Ipv4 bind, int port) {
         return root == null ? " (timed out)" : " (" + root.getMessage() + ")";
     }
 
-    /** Tries to bind the address alone, because the kernel's error texts depend on the locale. */
+    /** Returns whether this host has the bind address. It tries to bind it, as error texts depend on the locale. */
     private boolean isOwnAddress() {
         try (DatagramSocket anyPort = new DatagramSocket(Sockets.address(bind, 0))) {
             return anyPort.isBound();

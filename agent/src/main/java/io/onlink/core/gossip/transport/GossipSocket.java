@@ -23,19 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The UDP socket of gossip, on a Netty event loop.
+ * The UDP socket of gossip. Netty serves it on the gossip thread.
  *
  * <p>It receives all datagrams into one buffer, so that a foreign datagram can be rejected without allocating memory.
  * Netty's own datagram channel allocates several objects for each.
  */
 final class GossipSocket implements NioIoHandle {
-    /** Maximum number of datagrams received before the event loop handles other sockets and timers. */
+    /** Maximum number of datagrams received before the gossip thread handles other sockets and timers. */
     static final int MAX_BATCH = 256;
 
     /** Size of the kernel's receive buffer in bytes. The kernel limits it to net.core.rmem_max. */
     private static final int RECEIVE_BUFFER = 1 << 20;
 
-    /** The maximum number of nanoseconds that one datagram adds to the backlog. So a single pause of the process is no backlog. */
+    /** The most nanoseconds that one datagram adds to the backlog, so that one pause of the process is no backlog. */
     private static final long LONGEST_READ = TimeUnit.MILLISECONDS.toNanos(200);
 
     /**
@@ -44,14 +44,14 @@ final class GossipSocket implements NioIoHandle {
      */
     static final long STANDING = TimeUnit.SECONDS.toNanos(2);
 
-    /** More datagrams than fit into the kernel's buffer. */
+    /** The most datagrams that {@link #dropWaiting} drops at once. It is more than the kernel's buffer holds. */
     private static final int MAX_DROPPED = 4096;
 
     private static final Logger LOG = LoggerFactory.getLogger(GossipSocket.class);
 
-    /** Handles received datagrams, on the event loop. */
+    /** Handles received datagrams, on the gossip thread. */
     interface Reader {
-        /** The array is reused for the next datagram. */
+        /** Handles the first {@code length} bytes of {@code packet}. The array is reused for the next datagram. */
         void datagram(byte[] packet, int length, InetSocketAddress source);
     }
 
@@ -59,7 +59,7 @@ final class GossipSocket implements NioIoHandle {
     private final Reader reader;
     private final LongSupplier clock;
 
-    /** One byte longer than the maximum, so that longer datagrams can be recognised. */
+    /** The receive buffer. It has one byte more than the longest valid datagram, so that longer ones are detected. */
     private final ByteBuffer in = ByteBuffer.allocateDirect(FrameCodec.MAX_DATAGRAM + 1);
 
     private final ByteBuffer out = ByteBuffer.allocateDirect(FrameCodec.MAX_DATAGRAM);
@@ -67,7 +67,7 @@ final class GossipSocket implements NioIoHandle {
 
     private long backlog;
 
-    /** Nanoseconds of work since the queue was empty. */
+    /** The nanoseconds spent on handling datagrams since the socket's queue was last empty. */
     private long busy;
 
     private GossipSocket(DatagramChannel channel, Reader reader, LongSupplier clock) {
@@ -76,7 +76,7 @@ final class GossipSocket implements NioIoHandle {
         this.clock = clock;
     }
 
-    /** Binds a socket and registers it with the event loop. The clock counts nanoseconds. */
+    /** Binds a socket and registers it with {@code loop}, the gossip thread. The clock counts nanoseconds. */
     static GossipSocket open(InetSocketAddress local, IoEventLoop loop, Reader reader, LongSupplier clock)
             throws IOException {
         DatagramChannel channel = DatagramChannel.open(StandardProtocolFamily.INET);
@@ -110,7 +110,7 @@ final class GossipSocket implements NioIoHandle {
         backlog = 0;
     }
 
-    /** See {@code GossipIo.backlog}. */
+    /** Returns the nanoseconds spent on the current batch of datagrams; see {@code GossipIo.backlog}. */
     long backlog() {
         return backlog;
     }
@@ -146,7 +146,7 @@ final class GossipSocket implements NioIoHandle {
         LOG.debug("gossip is overloaded; dropped {} waiting datagrams", dropped);
     }
 
-    /** Returns the source, or null if no datagram waits. */
+    /** Reads one datagram into {@link #in}. Returns its source, or null if no datagram waits. */
     private @Nullable SocketAddress receive() {
         try {
             return channel.receive(in.clear());
@@ -156,7 +156,7 @@ final class GossipSocket implements NioIoHandle {
         }
     }
 
-    /** An unexpected exception must not close the socket. */
+    /** Hands a datagram to the reader. An unexpected exception drops the datagram, and leaves the socket open. */
     private void read(int length, InetSocketAddress source) {
         try {
             reader.datagram(packet, length, source);
@@ -165,10 +165,7 @@ final class GossipSocket implements NioIoHandle {
         }
     }
 
-    /**
-     * Sends a datagram. Must be called on the event loop. Errors are only logged, as a lost datagram would not cause
-     * one either.
-     */
+    /** Sends a datagram, on the gossip thread only. An error is only logged, because any datagram can be lost. */
     void send(InetSocketAddress to, byte[] datagram) {
         out.clear().put(datagram).flip();
         try {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The real {@link GossipIo}: sealed packets over one UDP and one TCP port, on one event loop. */
+/** The production {@link GossipIo}: sealed packets over one UDP and one TCP port, handled on the gossip thread. */
 public final class GossipSockets implements GossipIo, GossipKeys {
     private static final Logger LOG = LoggerFactory.getLogger(GossipSockets.class);
 
@@ -50,7 +50,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         /** Notes that a message of the membership protocol has come straight from this address. */
         default void heard(Contact from) {}
 
-        /** Takes the payload of a {@link FrameType#WHERE}: the sender, which may be no member, asks for its own address. */
+        /** Takes a {@link FrameType#WHERE}, in which the sender, possibly no member, asks for its own address. */
         default void asked(Contact from, byte[] payload) {}
     }
 
@@ -63,9 +63,9 @@ public final class GossipSockets implements GossipIo, GossipKeys {
     }
 
     /**
-     * Checks whether gossip could listen there, before anything is changed for it.
+     * Checks that gossip could listen on this address and port, before the host is changed for it.
      *
-     * @throws MembershipException if not, with what to do
+     * @throws MembershipException if it could not; the message says what to do
      */
     public static void checkPort(Ipv4 bind, int port) throws MembershipException {
         new GossipPort(bind, port).tryOut();
@@ -86,12 +86,11 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         return keys;
     }
 
-    /** What went over the sockets since the start. */
+    /** Returns the counters of the traffic on the gossip sockets since the start. */
     public GossipCounters counters() {
         return stats.snapshot();
     }
 
-    /** Replaces the observer. */
     public void observeBy(Observer next) {
         observer = next;
     }
@@ -110,7 +109,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         handlers.put(type, handler);
     }
 
-    /** Any thread. */
+    /** Counts a message that was rejected for its malformed content. Any thread may call this. */
     void countMalformed() {
         stats.refused(RejectReason.CONTENT);
     }

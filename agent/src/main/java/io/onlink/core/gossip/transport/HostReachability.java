@@ -28,27 +28,28 @@ import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a host's kernel for a sign of life by TCP connection attempts. A refused attempt proves as much as an accepted one.
+ * Sends a liveness probe: TCP connection attempts to a host's kernel. A refusal proves as much as an accepted attempt.
  *
- * <p>The first attempts begin {@value #APART_MILLIS} ms apart, because the kernel repeats a lost SYN only after a second. The later
- * ones find a host whose network returns meanwhile. Each attempt schedules the next one, so a delayed event loop sends no burst.
+ * <p>The first attempts begin {@value #APART_MILLIS} ms apart, because the kernel repeats a lost SYN only after a
+ * second. The later ones find a host whose network returns meanwhile. Each attempt schedules the next one, so a delayed
+ * gossip thread sends no burst.
  *
- * <p>An attempt is reset before the handshake ends, so it never waits in the accept queue of a stopped agent, whose kernel
- * would stop answering once that queue is full.
+ * <p>An attempt is reset before the handshake ends, so it never waits in the accept queue of a stopped agent, whose
+ * kernel would stop answering once that queue is full.
  *
- * <p>An ICMP error from a router is not an answer. An attempt that fails on this host (no route, no address, no permission,
- * no file descriptor) makes the whole question {@link Answer#NOT_SENT}.
+ * <p>An ICMP error from a router is not an answer. An attempt that fails on this host (no route, no address, no
+ * permission, no file descriptor) ends the whole liveness probe with {@link Answer#NOT_SENT}.
  */
 final class HostReachability {
     static final int QUICK_ATTEMPTS = 5;
 
-    /** The last one begins after six seconds. */
+    /** The number of connection attempts in one liveness probe. The last attempt begins after six seconds. */
     private static final int ATTEMPTS = 9;
 
     static final int APART_MILLIS = 250;
     private static final int LATER_APART_MILLIS = 1250;
 
-    /** Off: the kernel waits 200 ms for data before it sends the last packet of a handshake. */
+    /** TCP_QUICKACK. With it off, the kernel waits 200 ms for data before it sends the last packet of a handshake. */
     private static final ChannelOption<Boolean> QUICKACK = NioChannelOption.of(ExtendedSocketOptions.TCP_QUICKACK);
 
     private final EventLoop loop;
@@ -65,7 +66,7 @@ final class HostReachability {
         this.took = took;
     }
 
-    /** Asks as {@code GossipIo.connect} says; never fails. */
+    /** Starts a liveness probe, as {@code GossipIo.connect} describes. A failure gives {@link Answer#NOT_SENT}. */
     static CompletableFuture<Answer> ask(
             EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took) {
         HostReachability question = new HostReachability(loop, sockets, host, took);
@@ -117,21 +118,21 @@ final class HostReachability {
         if (cause instanceof ConnectException) {
             answered(tookMillis);
         } else {
-            // A socket that cannot be made fails on a thread of Netty's.
+            // If no socket could be created, Netty calls this on another thread, so switch to the gossip thread.
             then(0, () -> answer.complete(Answer.NOT_SENT));
         }
     }
 
     /**
-     * Java tells ETIMEDOUT and ENETUNREACH only by the text of the exception, whose language the launcher sets. The kernel
-     * times out during a question where tcp_syn_retries is 1.
+     * Returns whether the exception's message contains this text. Java shows ETIMEDOUT and ENETUNREACH only in the
+     * message, whose language the launcher sets. ETIMEDOUT occurs during a liveness probe if tcp_syn_retries is 1.
      */
     private static boolean says(@Nullable Throwable cause, String error) {
         String text = cause == null ? null : cause.getMessage();
         return text != null && text.contains(error);
     }
 
-    /** Whether this host has a route to the peer. Connecting a UDP socket only looks it up. */
+    /** Returns whether this host has a route to the peer. Connecting a UDP socket looks it up, and sends nothing. */
     private boolean hasRoute(@Nullable SocketAddress from) {
         try (DatagramChannel lookUp = DatagramChannel.open(StandardProtocolFamily.INET)) {
             lookUp.bind(from).connect(host);
@@ -148,7 +149,7 @@ final class HostReachability {
 
     private void close() {
         attempts.forEach(attempt -> {
-            // An attempt that got no socket has no event loop either.
+            // An attempt that got no socket is not registered with Netty, and cannot be closed.
             if (attempt.channel().isRegistered()) {
                 var unused = attempt.channel().close();
             }

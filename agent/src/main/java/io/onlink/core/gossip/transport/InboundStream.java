@@ -19,17 +19,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inbound TCP connection. It carries packets, each preceded by its length in four bytes. Only {@link CallBacks} sends back on it.
+ * Reads the packets of a TCP connection, each preceded by its length in four bytes. Only {@link CallBacks} sends back
+ * on an inbound connection.
  *
  * <p>The connection is closed at the first invalid packet, and if no complete packet arrives in time.
  *
  * <p>The first packet is a CONFIRM, which opens the session.
  */
 final class InboundStream extends ByteToMessageDecoder {
-    /** Time until the first packet of a member, in seconds. */
+    /** The connection is closed unless a member's first packet arrives within this many seconds. */
     static final int AUTHENTICATION_SECONDS = 5;
 
-    /** Time between two packets of a member, in seconds. */
+    /** A member's connection is closed after this many seconds without a packet. */
     static final int IDLE_SECONDS = 15;
 
     private final Transport transport;
@@ -37,7 +38,7 @@ final class InboundStream extends ByteToMessageDecoder {
     private boolean closed;
     private long deadline;
 
-    /** Closes the connection at the deadline. Must be cancelled with it, because it references the connection. */
+    /** Closes the connection at the deadline. It references the connection, so it must be cancelled at the close. */
     private @Nullable Future<?> timeout;
 
     InboundStream(Transport transport) {
@@ -71,7 +72,7 @@ final class InboundStream extends ByteToMessageDecoder {
         var unused = channel.close();
     }
 
-    /** Connections through shared NAT replace each other all the time, so that is not counted as a refusal. */
+    /** Closes a replaced connection without counting a refusal. Through shared NAT, replacements are normal. */
     private static void retire(Channel channel) {
         var unused = channel.close();
     }
@@ -155,7 +156,7 @@ final class InboundStream extends ByteToMessageDecoder {
         var unused = context.close();
     }
 
-    /** An {@link IOException} is no fault: the peer has reset the connection, for example. */
+    /** Closes the connection. An {@link IOException}, such as a reset by the peer, is not reported as a fault. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {

@@ -11,14 +11,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * Carries the messages of subsystems between agents, in the sealed sessions of gossip. Each protocol has its own format and signature, and
- * repeats what is lost. Any thread.
+ * Carries the messages of subsystems between agents, in the sealed sessions of gossip. Each subsystem's protocol has
+ * its own format and signature, and repeats lost messages with {@code Retry} or {@code Round}.
  *
- * <p>It hands the messages to {@code Delivery}, and limits the size and number of incoming messages. No subsystem gets the sockets of
- * gossip. Protocols repeat their messages with {@code Retry} or {@code Round}.
+ * <p>The messenger hands outgoing messages to {@link Delivery}, and limits the size and number of incoming messages. No
+ * subsystem gets the sockets of gossip. Any thread may call these methods.
  */
 public final class Messenger {
-    /** The maximum number of bytes of one type that wait for their receiver's thread. A short message counts as {@link #LEAST_BYTES}. */
+    /** The most bytes of one type that may wait for their receiver. A short message counts as {@link #LEAST_BYTES}. */
     static final int MAX_WAITING_BYTES = 4 << 20;
 
     static final int LEAST_BYTES = 1024;
@@ -63,7 +63,7 @@ public final class Messenger {
         delivery.sendDirectly(advert, type, payload);
     }
 
-    /** Sets a receiver that runs on the thread of gossip. It must not wait. */
+    /** Sets the receiver of a frame type. It runs on the gossip thread, so it must not block. */
     public void listen(FrameType type, Receiver receiver) {
         listen(type, Runnable::run, receiver);
     }

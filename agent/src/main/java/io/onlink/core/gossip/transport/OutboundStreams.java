@@ -24,19 +24,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Outbound TCP connections, for messages that do not fit into a datagram. There is at most one for each peer, and it is
- * closed when idle. Used by the event loop only.
+ * closed when idle. Only the gossip thread uses this class.
  */
 final class OutboundStreams {
     /** Called once, when a message was passed to the kernel or could not be sent. */
     interface Callback {
-        /** Takes null if the message was sent. */
+        /** Receives the reason why the message could not be sent, or null if it was sent. */
         void done(@Nullable Throwable error);
     }
 
     private final Transport transport;
     private final Supplier<Bootstrap> bootstrap;
 
-    /** By the peer's boot id. */
+    /** The connections that are open or being opened, by the peer's boot id. */
     private final Map<Long, ChannelFuture> connections = new HashMap<>();
 
     OutboundStreams(Transport transport, Supplier<Bootstrap> bootstrap) {
@@ -44,7 +44,7 @@ final class OutboundStreams {
         this.bootstrap = bootstrap;
     }
 
-    /** Encrypts and sends a text. Opens a connection if there is none. */
+    /** Seals the bytes of a frame, and sends them to the peer. Opens a connection if there is none. */
     void send(Session to, byte[] text, Callback callback) {
         EventLoops.onDone(connection(to), connected -> {
             if (connected.isSuccess()) {
@@ -56,7 +56,7 @@ final class OutboundStreams {
         });
     }
 
-    /** Opens a connection if there is none. Behind shared NAT, the peer may write on it too; see {@link CallBacks}. */
+    /** Returns the connection to a peer, and opens it if needed. {@link CallBacks} lets the peer write on it too. */
     ChannelFuture connection(Session to) {
         ChannelFuture existing = connections.get(to.boot());
         if (existing != null && (!existing.isDone() || existing.channel().isActive())) {

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The addresses that have lately sent packets with the id of a retired mesh key. Anyone who has seen old gossip can forge such packets. So
- * the list is short, and its only effect is a note.
+ * The addresses that have lately sent packets with the id of a retired mesh key. Anyone who has seen old gossip can
+ * forge such packets. So the list is short, and serves only to inform the user.
  */
 public final class RetiredKeyUsers {
     static final int MAX_ADDRESSES = 8;
 
-    /** A host that is kept out tries again at least once a minute. */
+    /** How long an address stays listed after its last packet. A rejected host retries at least once a minute. */
     static final Duration EXPIRY = Duration.ofMinutes(2);
 
     private static final class Use {
@@ -29,10 +29,10 @@ public final class RetiredKeyUsers {
 
     private final Map<InetAddress, Use> users = new HashMap<>();
 
-    /** Ascending. */
+    /** The ids of the retired mesh keys, in ascending order. */
     private volatile int[] retired = {};
 
-    /** Sets the fingerprints of the retired keys. Any thread. */
+    /** Sets the fingerprints of the retired mesh keys. Any thread may call this. */
     public void retired(List<String> fingerprints) {
         retired = fingerprints.stream()
                 .filter(one -> one.matches("[0-9a-f]{8}"))
@@ -45,7 +45,7 @@ public final class RetiredKeyUsers {
         return Arrays.binarySearch(retired, keyId) >= 0;
     }
 
-    /** Takes a packet with an unknown key. Times are by {@link System#nanoTime}. */
+    /** Lists the source of a rejected packet if its key is retired. {@code now} is by {@link System#nanoTime}. */
     synchronized void packet(InetAddress source, int keyId, long now) {
         if (!isRetired(keyId)) {
             return;
@@ -60,7 +60,7 @@ public final class RetiredKeyUsers {
         }
     }
 
-    /** This address has shown a present key. */
+    /** Removes an address from the list, because it has opened a session with a current mesh key. */
     synchronized void cured(InetAddress source) {
         users.remove(source);
     }
@@ -69,7 +69,7 @@ public final class RetiredKeyUsers {
         users.values().removeIf(use -> now - use.at >= EXPIRY.toNanos());
     }
 
-    /** The fingerprint that each address uses. Any thread. */
+    /** Returns the fingerprint of the retired key that each listed address uses. Any thread may call this. */
     public synchronized Map<Ipv4, String> current(long now) {
         expire(now);
         Map<Ipv4, String> all = new TreeMap<>();

@@ -6,15 +6,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the memory of messages that wait for a session, a connection or a slow peer. Used by the event loop only.
- *
- * <p>Necessary because a faulty member can name any number of peers to send to.
+ * Limits the memory of messages that wait for a session, a connection or a slow peer. Without a limit, a faulty member
+ * could name any number of peers to send to. Only the gossip thread uses this class.
  */
 final class SendQueueLimits {
-    /** Maximum for all peers together, in bytes. */
+    /** The maximum number of bytes that may wait for all peers together. */
     static final int MAX_BYTES = 4 << 20;
 
-    /** Maximum for one peer, in bytes. Enough for two frames of maximum length. */
+    /** The maximum number of bytes that may wait for one peer. It is enough for two frames of maximum length. */
     static final int MAX_BYTES_PER_PEER = 2 * FrameCodec.MAX_FRAME;
 
     /** Approximate memory of a message in addition to its text, in bytes. */

@@ -51,8 +51,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives frames, encrypted, over one UDP and one TCP port. The event loop owns the sockets and the
- * sessions.
+ * Sends and receives sealed frames over one UDP and one TCP port. The gossip thread owns the sockets and the sessions.
  *
  * <p>A frame that fits into a datagram is sent by UDP, a longer one by TCP. Packets from outside the mesh are counted
  * and dropped without an answer.
@@ -61,10 +60,10 @@ final class Transport implements PacketSink {
     /** Timeout of a TCP connection attempt, in milliseconds. */
     static final int CONNECT_TIMEOUT_MILLIS = 1000;
 
-    /** The datagram that tests a new ESP key. It has done its job when the kernel has decrypted it. */
+    /** The datagram that tests a new ESP key. Gossip ignores it, as only its decryption by the kernel matters. */
     static final byte[] KEY_TEST = "onlink key test".getBytes(StandardCharsets.US_ASCII);
 
-    /** Receives all frames, on the event loop. */
+    /** Receives all frames, on the gossip thread. */
     interface Inbox {
         /** Handles a frame. Its {@link Frame#source} is not null. */
         void frame(Frame frame);
@@ -74,7 +73,7 @@ final class Transport implements PacketSink {
     final ConnectionLimits limits = new ConnectionLimits();
     final Sessions sessions;
 
-    /** Of the event loop, in nanoseconds. Handshakes add it twice, because the answer may be delayed too. */
+    /** The gossip thread's delay in nanoseconds. Handshakes add it twice, because the answer may be delayed too. */
     private long overloadDelay;
 
     private final Inbox inbox;
@@ -89,7 +88,8 @@ final class Transport implements PacketSink {
     final CallBacks callBacks = new CallBacks(this, streams);
 
     /**
-     * Calls {@link Sessions#tick}; null if no handshake is under way. The fields from here on belong to the event loop.
+     * The timer that calls {@link Sessions#tick}, or null if no handshake is under way. The fields from here on belong
+     * to the gossip thread.
      */
     private @Nullable Future<?> timer;
 
@@ -98,10 +98,10 @@ final class Transport implements PacketSink {
     /** Addresses of seeds and members, including those that have not answered yet. */
     private Predicate<InetAddress> expected = address -> false;
 
-    /** See {@link PacketSink#waiting}. */
+    /** Learns of each agent that has repeated its request for a session; see {@link PacketSink#waiting}. */
     private Consumer<Contact> waiting = agent -> {};
 
-    /** Null unless open. Read by any thread. */
+    /** The UDP socket, or null while the transport is not open. Any thread may read this field. */
     private volatile @Nullable GossipSocket udp;
 
     Transport(GossipSettings settings, GossipStats stats, Inbox inbox) {
@@ -110,8 +110,8 @@ final class Transport implements PacketSink {
         this.inbox = inbox;
 
         Contact self = settings.endpoint();
-        // NAT changes the addresses that a HELLO names. A host without a node IP is about to find out whether there is
-        // one.
+        // Accept a HELLO that names any address: NAT changes the addresses, and a host without a node IP does not know
+        // yet whether it is behind NAT.
         boolean anyAddress = settings.bind().equals(Ipv4.ANY)
                 || settings.site().nat().isPresent()
                 || settings.self().nodeIp().equals(Ipv4.ANY);
@@ -136,7 +136,7 @@ final class Transport implements PacketSink {
         return loop;
     }
 
-    /** Binds both sockets and starts the event loop's thread. */
+    /** Binds both sockets and starts the gossip thread. */
     void open() throws MembershipException {
         InetSocketAddress local = Sockets.address(settings.bind(), settings.port());
         Channel unused = bound(
@@ -181,15 +181,15 @@ final class Transport implements PacketSink {
         return new GossipPort(settings.bind(), settings.port()).failed(protocol, cause);
     }
 
-    /** Replaces the mesh keys. Any thread. */
+    /** Replaces the mesh keys. Any thread may call this. */
     void keyring(Keyring keyring) {
         EventLoops.execute(loop, () -> sessions.keyring(keyring));
     }
 
     /**
-     * Sends a frame, after a handshake if there is no session with the peer. Any thread.
+     * Sends a frame, after a handshake if there is no session with the peer. Any thread may call this.
      *
-     * @param failed called if the frame could not be sent, on the event loop or before this method returns
+     * @param failed called if the frame could not be sent, on the gossip thread or before this method returns
      */
     void send(Contact to, Frame frame, Consumer<Throwable> failed) {
         byte[] text;
@@ -241,13 +241,13 @@ final class Transport implements PacketSink {
         updateTimer();
     }
 
-    /** See {@code GossipIo.backlog}. */
+    /** Returns the nanoseconds spent on the current batch of datagrams; see {@code GossipIo.backlog}. */
     long backlog() {
         GossipSocket socket = udp;
         return socket == null ? 0 : socket.backlog();
     }
 
-    /** See {@code GossipIo.overloaded}. */
+    /** Sets the nanoseconds by which overload delays repeated handshakes; see {@code GossipIo.overloaded}. */
     void overloaded(long delay) {
         boolean ended = delay == 0 && overloadDelay > 0;
         overloadDelay = delay;
@@ -296,7 +296,7 @@ final class Transport implements PacketSink {
         return sender;
     }
 
-    /** A received packet can start a handshake too. */
+    /** Starts the handshake timer unless it is running. A received packet can start a handshake too. */
     private void startTimer() {
         if (timer == null) {
             updateTimer();
@@ -332,7 +332,7 @@ final class Transport implements PacketSink {
         }
     }
 
-    /** Replaces the addresses at which seeds and members are expected. Called on the event loop. */
+    /** Replaces the addresses at which seeds and members are expected. Only the gossip thread calls this. */
     void expect(Predicate<InetAddress> addresses) {
         expected = addresses;
     }
@@ -356,7 +356,7 @@ final class Transport implements PacketSink {
         }
     }
 
-    /** Call it before {@link #open}. */
+    /** Sets the listener for agents that repeat their request for a session. Call this before {@link #open}. */
     void onWaiting(Consumer<Contact> listener) {
         waiting = listener;
     }
@@ -385,7 +385,7 @@ final class Transport implements PacketSink {
                 : bootstrap.localAddress(Sockets.address(settings.bind(), 0));
     }
 
-    /** Closes all sockets and ends the event loop. Takes at most 2 s. */
+    /** Closes all sockets and ends the gossip thread. Takes at most 2 s. */
     synchronized void close() {
         udp = null;
         EventLoops.execute(loop, () -> {

@@ -41,9 +41,7 @@ final class UnknownKeyLog {
     final RetiredKeyUsers retired = new RetiredKeyUsers();
     private final Map<InetAddress, Count> members = new ConcurrentHashMap<>();
 
-    /**
-     * Start of the current minute, and the members logged in it. Used by the event loop only, like the fields below.
-     */
+    /** The start of the minute in which {@link #logged} counts. Only the gossip thread uses the fields from here on. */
     private long minuteStart;
 
     private int logged;
@@ -51,10 +49,11 @@ final class UnknownKeyLog {
     private boolean strangerLogged;
     private long strangerLoggedAt;
 
-    /** Counts and logs a packet from the address of a member. Called by the event loop. */
+    /** Counts and logs a packet with an unknown key from a member's address. Only the gossip thread calls this. */
     void member(InetAddress source, int keyId, long now) {
         if (retired.isRetired(keyId)) {
-            // The rotation has named that host, and anyone can forge its packets. They must raise no alert.
+            // The rotation has already named that host, and anyone can forge packets with a retired key. So they must
+            // not count in the metric, which raises alerts.
             stranger(source, keyId, now);
             return;
         }
@@ -85,8 +84,8 @@ final class UnknownKeyLog {
     }
 
     /**
-     * Logs a packet from any other address, once a minute for all of them. Allocates nothing else. Called by the event
-     * loop.
+     * Logs a packet with an unknown key from an address that is no member's, once a minute for all such addresses. It
+     * allocates memory only for that log line. Only the gossip thread calls this.
      */
     void stranger(InetAddress source, int keyId, long now) {
         if (!strangerLogged || now - strangerLoggedAt >= LOG_INTERVAL_NANOS) {
@@ -128,9 +127,9 @@ final class UnknownKeyLog {
     }
 
     /**
-     * Rejected packets by member address. Any thread.
+     * Returns the number of packets with an unknown key, by member address. Any thread may call this.
      *
-     * @param now {@link System#nanoTime}
+     * @param now the time by {@link System#nanoTime}
      */
     Map<String, Long> counts(long now) {
         removeExpired(now);

@@ -1,4 +1,4 @@
-/** The UDP and TCP port of gossip, and the messenger that features use on it. Runs on the thread {@code onlink-gossip}. */
+/** The UDP and TCP sockets of gossip, and the {@code Messenger} for features. The gossip thread runs this code. */
 @NullMarked
 package io.onlink.core.gossip.transport;
 
