@@ -23,7 +23,7 @@ final class DesiredTable {
     /** First id for our nexthop objects. Other programs usually count up from 1. */
     static final long FIRST_NEXTHOP = 114_000_001L;
 
-    /** Not a valid id in the kernel. */
+    /** Marks a peer that has no nexthop object yet. The kernel never uses this id. */
     private static final long NO_ID = 0;
 
     private DesiredTable() {}
@@ -60,8 +60,9 @@ final class DesiredTable {
     }
 
     /**
-     * Such a peer gets plain routes. The kernel caches the MTU of each destination in the nexthop object for ten minutes, and prefers
-     * it to a lower MTU of the route ({@code ip_dst_mtu_maybe_forward} in include/net/ip.h).
+     * Returns whether the peer's MTU is below its carrier's. Such a peer gets plain routes, because the kernel caches
+     * the MTU of each destination in the nexthop object for ten minutes, and prefers it to a lower MTU of the route
+     * ({@code ip_dst_mtu_maybe_forward} in include/net/ip.h).
      */
     private static boolean hasLowerMtu(Hop hop) {
         return hop.peer().mtu() != 0 && hop.peer().mtu() < hop.maxMtu();

@@ -11,24 +11,27 @@ import io.onlink.linux.model.KernelException;
  * times. A {@link KernelException} ends the pass, and the next one starts again.
  */
 public interface Protection {
-    /** Before each {@link #ensure}: takes this host's links. */
+    /** Tells the protection about this host's current links. Called before each {@link #ensure}. */
     default void follow(Dump dump) {}
 
-    /** Before the tunnel is up, and before the bridge has an address: covers at least what is installed. That plan has leftovers only. */
+    /**
+     * Covers at least the installed routes, which are all that this plan has. Called before the tunnel is up, and
+     * before the bridge has an address.
+     */
     default void ensure(Plan installed) throws KernelException {}
 
-    /** Before links and routes change: covers the plan, besides what is covered already. */
+    /** Covers the plan's peers in addition to those already covered. Called before links and routes change. */
     default void widen(Plan plan) throws KernelException {}
 
-    /** After that: covers the plan only. Protections are narrowed in reverse order. */
+    /** Stops covering what the plan lacks. Called after routes have changed, on the last protection first. */
     default void narrow(Plan plan) throws KernelException {}
 
-    /** Whether this host forwards for the peer with this tunnel address, and would stop that without a route to it. */
+    /** Returns whether this host relays for the peer at this tunnel address. Relaying needs a route to the peer. */
     default boolean forwardsFor(Ip address) {
         return false;
     }
 
-    /** Whether the last pass repaired a change by another program. */
+    /** Returns whether the last pass restored this protection after another program had changed it. */
     default boolean repaired() {
         return false;
     }

@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of one reconcile pass.
+ * The result of one pass.
  *
  * @param view the peers to route to
- * @param plan the ways to them, and what is left over after the pass
+ * @param plan the ways to those peers, and what is left over after the pass
  * @param dump the kernel's state before routes were changed
  * @param desired the desired routes and nexthop objects
  * @param applied successful changes, in order

@@ -40,12 +40,11 @@ import java.util.stream.Stream;
  * repairs a deleted route, and continues after a crash. The usual mistake is to write to the kernel when an event
  * arrives: that change is lost if the write fails, or if another program undoes it.
  *
- * <p>The order of the steps in {@link #reconcile} protects the traffic. Each {@link Protection}
- * covers a peer before the route to that peer exists, and until that route is gone. A route of type "unreachable" for a
- * peer's subnet is added before the route to the peer and deleted after it, so that no packet for that subnet follows
- * the default route.
+ * <p>The order of the steps in {@link #reconcile} protects the traffic. Each {@link Protection} covers a peer before
+ * the route to that peer exists, and until that route is gone. A route of type "unreachable" for a peer's subnet is
+ * added before the route to the peer and deleted after it, so that no packet for that subnet follows the default route.
  *
- * <p>Only the thread of the route loop, which runs the reconciliations, uses this class.
+ * <p>Only the loop's thread uses this class.
  */
 public final class Reconciler {
     /** With more peers than this, routes use nexthop objects, which make changes faster. */
@@ -60,7 +59,7 @@ public final class Reconciler {
     private Carriers carriers = Carriers.PLAIN;
     private UnreachableRoutes unreachable = UnreachableRoutes.NONE;
 
-    /** This flag stays set once the mesh has had more than {@link #maxPlainPeers} peers since the agent's start. */
+    /** Whether the mesh has had more than {@link #maxPlainPeers} peers at any time since the agent's start. */
     private boolean largeMesh;
 
     private boolean tunnelUp;
@@ -78,27 +77,21 @@ public final class Reconciler {
         this.protections = List.copyOf(protections);
     }
 
-    /**
-     * Sets the tunnel types (carriers), such as UDP or WireGuard, that routes may use besides plain IPIP. Call it
-     * before the first reconciliation.
-     */
+    /** Sets the carriers that routes may use; the default is plain IPIP only. Call it before the first pass. */
     public Reconciler with(Carriers others) {
         carriers = others;
         return this;
     }
 
-    /**
-     * Makes the reconciler maintain these routes of type "unreachable" too. Call it before the first reconciliation.
-     */
+    /** Makes the reconciler maintain these routes of type "unreachable" too. Call it before the first pass. */
     public Reconciler with(UnreachableRoutes routes) {
         unreachable = routes;
         return this;
     }
 
     /**
-     * Tells the reconciler which hosts are no longer peers, before the next reconciliation removes the routes to them.
-     * If the mesh no longer trusts such a host, the tunnel links to that host are deleted too, without the delay that
-     * otherwise applies to unused links.
+     * Tells the reconciler which hosts have stopped being peers, before the next pass removes their routes. The links
+     * to an expelled host are deleted without the delay that applies to other unused links.
      */
     public void departed(Map<NodeName, Departure> hosts) {
         unreachable.departed(hosts);
@@ -113,15 +106,15 @@ public final class Reconciler {
     }
 
     /**
-     * Returns when the next reconciliation is due, in monotonic nanoseconds, to delete unused tunnel links, to close
-     * the UDP ports that no tunnel uses any more, or to re-create WireGuard peers that do not answer.
+     * Returns when the next pass is due, in monotonic nanoseconds, to delete unused links, to close unused UDP ports,
+     * or to re-create WireGuard peers that do not answer.
      */
     public OptionalLong dueAt() {
         return LongStream.concat(devicePlan.dueAt().stream(), stuckPeers.deadlines())
                 .reduce((a, b) -> a - b < 0 ? a : b);
     }
 
-    /** Returns whether the last reconciliation repaired the tunnel's packet filter after another program's change. */
+    /** Returns whether the last pass restored a {@link Protection} that another program had changed. */
     public boolean filterRepaired() {
         return protections.stream().anyMatch(Protection::repaired);
     }
@@ -133,17 +126,14 @@ public final class Reconciler {
     }
 
     /**
-     * Returns whether the IPIP tunnel was up and had its addresses when the kernel's state was last read, even if that
-     * reconciliation failed afterwards.
+     * Returns whether the tunnel was up and had its addresses when the kernel's state was last read, even if that pass
+     * failed afterwards.
      */
     public boolean tunnelUp() {
         return tunnelUp;
     }
 
-    /**
-     * Reconciles the kernel's routes once, without any probe results about the paths to the peers. Unused tunnel links
-     * are kept.
-     */
+    /** Runs one pass without any probe results. Unused links of carriers are kept. */
     public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
             throws KernelException {
         return reconcile(admit, mayDelete, PathFacts.NONE, OptionalLong.empty());
@@ -225,7 +215,7 @@ public final class Reconciler {
         private final List<Change> applied = new ArrayList<>();
         private final List<Failure> failures = new ArrayList<>();
 
-        /** This is the kernel's state. It is read again after links change, because routes name links by index. */
+        /** The kernel's state. It is read again after links change, because routes name links by index. */
         private Dump dump = readKernel();
 
         private PeerView view = PeerView.EMPTY;
@@ -310,7 +300,7 @@ public final class Reconciler {
             }
         }
 
-        /** Creates and configures the links for additional tunnel types (carriers), and then the WireGuard peers. */
+        /** Creates and configures the links of the carriers, and then the WireGuard peers. */
         void prepareCarriers() throws KernelException {
             // A link can be configured only when it exists, so each iteration computes the missing changes again. No
             // change is tried twice.
@@ -328,8 +318,8 @@ public final class Reconciler {
 
         Table chooseRoutes() {
             List<Hop> chosen = plan.hops(carriers, settings, facts, dump);
-            // If the next hops are unchanged, the old list object is kept, so that code that reads the ReconcileResult
-            // can detect a change by comparing references.
+            // If the hops are unchanged, the old list object is kept, so that readers of the ReconcileResult can detect
+            // a change by comparing references.
             hops = chosen.equals(hops) ? hops : chosen;
             // largeMesh is never reset. Otherwise, a mesh with about maxPlainPeers peers would switch all its routes
             // between plain routes and nexthop objects whenever a host joins or leaves.
@@ -349,7 +339,6 @@ public final class Reconciler {
             if (failures.isEmpty()) {
                 routes.addAll(desired.besides(before.routes()));
                 routes.addAll(desired.besides(before.standby()));
-                // A standby route carries only probes that test whether a peer is reachable over an unused tunnel type.
                 // besides() returns each route whose destination has no desired non-standby route, so its result can
                 // include standby routes that are still desired.
                 routes.removeAll(new HashSet<>(desired.standby()));
@@ -383,10 +372,7 @@ public final class Reconciler {
             }
         }
 
-        /**
-         * Removes the protections that no route needs any more, in the opposite order of
-         * their creation.
-         */
+        /** Narrows each {@link Protection} to what the routes still need, the last protection first. */
         void unprotectFormerPeers(List<Route> leftOver) throws KernelException {
             plan = plan.keeping(leftOver);
             for (int i = protections.size() - 1; i >= 0; i--) {
@@ -395,9 +381,8 @@ public final class Reconciler {
         }
 
         /**
-         * Returns the outcome of this reconciliation, which is used for status, for metrics and to probe the network
-         * paths to peers. Its next hops and its {@link Plan} (the possible ways to reach each peer) omit unreachable
-         * hosts that have a route only so that this host can probe whether they are back.
+         * Returns the outcome of this pass, for status, metrics and probes. Its hops and its {@link Plan} omit absent
+         * hosts, which have a route only for liveness probes.
          */
         ReconcileResult result(Table desired) {
             int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);

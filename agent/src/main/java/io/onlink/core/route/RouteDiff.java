@@ -15,16 +15,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The changes from the installed routes and nexthop objects to the desired ones. */
+/** Computes the changes that turn the installed routes and nexthop objects into the desired ones. */
 public final class RouteDiff {
     private RouteDiff() {}
 
     /**
-     * The changes in a safe order: additions before deletions, a nexthop object before the routes that use it, and its
-     * deletion after theirs.
+     * Returns the changes in a safe order: additions before deletions. A nexthop object is added before the routes that
+     * use it, and deleted after them.
      *
-     * @param mayDelete which destinations that are not desired may be deleted. The others keep their routes and the
-     *     nexthop objects of these
+     * @param mayDelete says which undesired destinations may be deleted. The others keep their routes and nexthop
+     *     objects
      */
     public static List<Change> between(Table installed, Table desired, Predicate<Prefix> mayDelete) {
         Map<Long, Nexthop> unusedNexthops = new LinkedHashMap<>();
@@ -84,9 +84,10 @@ public final class RouteDiff {
     }
 
     /**
-     * Leaves one route to a destination. Several can exist if they differ in metric, tos or gateway. The others are
-     * deleted first, because one of them may have the key of the desired route. An altered route is deleted, not
-     * replaced: its own key may differ, and then a replacement would miss it.
+     * Adds the changes that turn the routes {@code found} for one destination into the route {@code want}. Several can
+     * exist if they differ in metric, tos or gateway. Surplus routes are deleted first, because one may have the
+     * kernel's key of the desired route. An altered route is deleted, because a replacement would miss it if its key
+     * differs.
      */
     private static void replace(List<Route> found, Route want, List<Change> changes) {
         Optional<Route> keep = found.stream()
@@ -103,7 +104,7 @@ public final class RouteDiff {
         }
     }
 
-    /** Of a route with a nexthop object the gateway does not matter: that changes with the object. */
+    /** Returns whether {@code have} needs no change. A gateway that comes from a nexthop object is ignored. */
     private static boolean matches(Route have, Route want) {
         return have.equals(want)
                 || (have.intact()

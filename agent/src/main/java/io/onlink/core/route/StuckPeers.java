@@ -24,18 +24,18 @@ import java.util.stream.LongStream;
  * <p>Not thread-safe; times are in nanoseconds.
  */
 final class StuckPeers {
-    /** WireGuard itself begins a new handshake after 15 s without an answer. */
+    /** The wait before a peer is first re-created. WireGuard itself begins a new handshake after 15 silent seconds. */
     private static final long FIRST = TimeUnit.SECONDS.toNanos(20);
 
-    /** The wait doubles up to this, because the path may be closed for good. */
+    /** The wait between re-creations of a peer doubles up to this limit, because the path may be closed for good. */
     private static final long LONGEST = TimeUnit.MINUTES.toNanos(5);
 
-    /** {@code received} is the kernel's count of bytes from the peer when the wait began. */
+    /** The wait before a peer is re-created. {@code received} is the kernel's count of its bytes at the start. */
     private record Wait(long since, long nanos, long received) {}
 
     private Map<Change.DeleteWireGuardPeer, Wait> waits = Map.of();
 
-    /** The deletions that are due. */
+    /** Returns the WireGuard peers to delete and add again in this pass, and starts their next wait. */
     Set<Change.DeleteWireGuardPeer> due(Dump dump, Plan plan, PathFacts facts, long now) {
         Set<Change.DeleteWireGuardPeer> due = new HashSet<>();
         Map<Change.DeleteWireGuardPeer, Wait> next = new HashMap<>();
@@ -56,7 +56,7 @@ final class StuckPeers {
         return due;
     }
 
-    /** Both families share one WireGuard peer, so the trials of both must fail. */
+    /** Returns the WireGuard peers whose agents are heard, but whose trials fail for every address family. */
     private static Set<Change.DeleteWireGuardPeer> failing(Plan plan, PathFacts facts) {
         Map<Change.DeleteWireGuardPeer, Boolean> fails = new HashMap<>();
         for (Plan.Candidates to : plan.peers()) {
@@ -79,7 +79,7 @@ final class StuckPeers {
         return fails.keySet();
     }
 
-    /** When each of the next deletions is due. */
+    /** Returns the times at which the failing peers are due to be re-created. */
     LongStream deadlines() {
         return waits.values().stream().mapToLong(wait -> wait.since + wait.nanos);
     }

@@ -26,21 +26,24 @@ import java.util.stream.Stream;
  */
 public interface UnreachableRoutes {
 
-    /** Wants none, so those of an earlier run are deleted. */
+    /** Selects no destination, so the unreachable routes of an earlier run are deleted. */
     UnreachableRoutes NONE = (dump, view) -> Set.of();
 
-    /** The destinations for a host with this kernel state and these peers. */
+    /** Returns the destinations that need an unreachable route, given the kernel's state and the peers. */
     Set<Prefix> desired(Dump dump, PeerView view);
 
-    /** Those of the last {@link #desired} destinations that also get {@link Sinks}. */
+    /** Returns the destinations from the last call of {@link #desired} that also get {@link Sinks}. */
     default Set<Prefix> sinks() {
         return Set.of();
     }
 
-    /** Takes the hosts that have left or lost their routes, before the first view without them. */
+    /** Receives the hosts that have left or lost their routes. Called before the first view that lacks them. */
     default void departed(Map<NodeName, Departure> hosts) {}
 
-    /** Adds the placeholders of peers. Each stays until no route has it as its gateway, so that no tunnel packet follows the default route. */
+    /**
+     * Returns {@code desired} plus the peers' {@link Placeholder} addresses, so that no tunnel packet to a placeholder
+     * follows the default route. A placeholder stays in the result while it is the gateway of a route.
+     */
     static Set<Prefix> withPlaceholders(Set<Prefix> desired, Dump dump, PeerView view) {
         Set<Prefix> placeholders = new HashSet<>();
         for (Peer peer : view.routed()) {
@@ -65,7 +68,7 @@ public interface UnreachableRoutes {
         return placeholders;
     }
 
-    /** The changes that lead to them, additions first. */
+    /** Returns the changes that turn the installed unreachable routes into the desired ones, additions first. */
     static List<Change> changes(Dump dump, Set<Prefix> desired) {
         Set<Prefix> installed = dump.table().unreachable();
         return Stream.concat(except(desired, installed), except(installed, desired))
@@ -73,13 +76,13 @@ public interface UnreachableRoutes {
                 .toList();
     }
 
-    /** The changes that delete all of them. */
+    /** Returns the changes that delete all our unreachable routes and {@link Sinks}. */
     static List<Change> deleteAll(Dump dump) {
         return Stream.concat(changesOfSinks(dump, Set.of()).stream(), changes(dump, Set.of()).stream())
                 .toList();
     }
 
-    /** The changes that lead to these {@link Sinks}. */
+    /** Returns the changes after which exactly the desired destinations have {@link Sinks}. */
     static List<Change> changesOfSinks(Dump dump, Set<Prefix> desired) {
         Sinks installed = dump.table().sinks();
         List<Change> changes = new ArrayList<>();
@@ -97,8 +100,9 @@ public interface UnreachableRoutes {
     }
 
     /**
-     * Whether a refusal only says that the route is not needed. Another program has the same one, because IPv6 ignores that
-     * the protocols differ; the kernel has no IPv6; or the second route of a sink has outlasted the first.
+     * Returns whether the kernel has refused an unreachable route that is not needed: another program has the same IPv6
+     * route (IPv6 ignores that the protocols differ), the kernel has no IPv6, or the second route of a sink still
+     * exists.
      */
     static boolean isHarmless(Failure failure) {
         return failure.change() instanceof Change.SetUnreachable route

@@ -26,10 +26,10 @@ import java.util.stream.Collectors;
 /** Computes the changes that give the WireGuard links their keys, ports and peers. */
 final class WireGuardPlan {
     /**
-     * Changes that delete WireGuard peers.
+     * The changes that delete unused WireGuard peers, by urgency.
      *
-     * @param now for nodes that have left, or lost a prefix
-     * @param later for members, which may still send there
+     * @param now deletions for nodes that have left, or lost a prefix
+     * @param later deletions for members, which may still send through WireGuard for a while
      */
     record Deletions(List<Change> now, List<Change> later) {}
 
@@ -38,7 +38,7 @@ final class WireGuardPlan {
     private WireGuardPlan() {}
 
     /**
-     * The changes that the plan's ways need, for the links that exist.
+     * Returns the changes that give the existing WireGuard links the keys, ports and peers that the plan needs.
      *
      * @param stuck the peers to delete and add again
      */
@@ -87,8 +87,8 @@ final class WireGuardPlan {
     }
 
     /**
-     * The kernel learns where the packets of a peer come from, which may be a NAT gateway. So a node IP is written as the endpoint only
-     * once: before the routes have it.
+     * Returns whether to keep the endpoint that the kernel has learned from the peer's packets, which may be a NAT
+     * gateway. A node IP is written as the endpoint only once: before the routes have it as their gateway.
      */
     private static boolean keepsEndpoint(WireGuardPeer there, WireGuardPeer wanted, Map<Prefix, Ipv4> nodeIps) {
         return there.endpoint().isPresent()
@@ -132,7 +132,7 @@ final class WireGuardPlan {
         return changes;
     }
 
-    /** Whether the node at its endpoint still has all its prefixes. */
+    /** Returns whether the node at the WireGuard peer's endpoint is in the plan, and owns all its allowed IPs. */
     private static boolean isMember(WireGuardPeer peer, Plan plan) {
         Set<Prefix> owned = plan.peers().stream()
                 .map(Plan.Candidates::peer)
@@ -144,7 +144,7 @@ final class WireGuardPlan {
         return !owned.isEmpty() && owned.containsAll(peer.allowed());
     }
 
-    /** One peer for both families of a node. */
+    /** Returns the WireGuard peers that the plan needs on this link. Both families of a node share one peer. */
     private static Map<WireGuardKey, WireGuardPeer> peers(Plan plan, String link) {
         Map<WireGuardKey, WireGuardPeer> peers = new LinkedHashMap<>();
         for (Plan.Candidates to : plan.peers()) {

@@ -31,7 +31,7 @@ public final class AtomicFiles {
         replace(file, content, "rw-------");
     }
 
-    /** The same for a file with these permissions, such as {@code rw-r--r--}. */
+    /** Replaces the file atomically, and gives it these permissions, such as {@code rw-r--r--}. */
     public static void replace(Path file, ByteBuffer content, String permissions) throws IOException {
         Path directory = directory(file);
         makeDirectory(directory);
@@ -56,7 +56,7 @@ public final class AtomicFiles {
         sync(directory);
     }
 
-    /** Like {@link #replace}, for a file of the user. It keeps its owner, permissions and extended attributes, and a symbolic link to it stays. */
+    /** Replaces a user's file atomically. Its owner, permissions, extended attributes and symbolic links stay. */
     public static void edit(Path path, byte[] content) throws IOException {
         Path file = path.toRealPath();
         Path fresh = file.resolveSibling("." + file.getFileName() + ".onlink");
@@ -110,7 +110,7 @@ public final class AtomicFiles {
         }
     }
 
-    /** The disk may be full: do not leave a partial file on it. */
+    /** Deletes the temporary file of a failed write, because the disk may be full. */
     private static void remove(Path fresh, IOException why) {
         try {
             Files.deleteIfExists(fresh);

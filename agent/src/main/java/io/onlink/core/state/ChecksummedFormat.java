@@ -9,12 +9,12 @@ import java.util.zip.CRC32C;
 final class ChecksummedFormat {
     private ChecksummedFormat() {}
 
-    /** Bytes of a file in addition to the content. */
+    /** Returns the bytes that the first line and the checksum add to the content. */
     static int overhead(String format) {
         return format.length() + 1 + Integer.BYTES;
     }
 
-    /** A file with {@code length} bytes of content, which {@code content} writes into the buffer. */
+    /** Returns a file's bytes. The callback {@code content} must write {@code length} bytes into the buffer. */
     static byte[] encode(String format, int length, Consumer<ByteBuffer> content) {
         byte[] bytes = new byte[overhead(format) + length];
         ByteBuffer buffer = ByteBuffer.wrap(bytes).put(head(format));

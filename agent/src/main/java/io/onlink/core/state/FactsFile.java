@@ -26,23 +26,23 @@ public final class FactsFile {
 
     private static final int MAX_BYTES = 64 * 1024;
 
-    /** The names are part of the format. */
+    /** The kinds of fact. Their names are written to the file, so they must not change. */
     public enum Fact {
         /** A hash of machine id and node IP, as of the last claim to a subnet. */
         MACHINE,
-        /** The links that have had the node IP. */
+        /** The names of the links that have had the node IP. */
         CARD,
         /** A node IP, and the public address that belongs to it. */
         PUBLIC_IP,
-        /** The seeds of an invitation, until a member has answered. */
+        /** The seeds from an invitation. They are kept until a member has answered. */
         SEED,
-        /** A hash of seeds and mesh key, from {@code onlink leave} until the next start. */
+        /** Hashes of the seeds with each mesh key. They identify the mesh from a leave until the next start. */
         LEFT,
         /** The fingerprint of the mesh key that {@code onlink init} has made, until the first start. */
         NEW_KEY,
-        /** Why the last run reached no member, for people. */
+        /** A text for users that says why the last run reached no member. */
         ALONE,
-        /** The tunnel of an IPIP mesh that this host takes over, until the packet guard is on. */
+        /** The tunnel of an IPIP mesh that this host takes over. It is kept until the packet guard is on. */
         TAKEOVER
     }
 
@@ -50,7 +50,7 @@ public final class FactsFile {
 
     private volatile List<String> lines;
 
-    /** Reads the file, if this user may. */
+    /** Reads the file. If this user may not read it, there are no facts. */
     public FactsFile(StateDirectory state) {
         this.state = state;
         this.lines = read();
@@ -67,12 +67,12 @@ public final class FactsFile {
                         .orElse(List.of());
     }
 
-    /** Any thread. */
+    /** Returns the stored values of the fact. Any thread may call this method. */
     public List<String> get(Fact fact) {
         return get(fact, text -> text);
     }
 
-    /** No values if the parser throws an {@link IllegalArgumentException}. */
+    /** Returns the parsed values of the fact; none if the parser throws an {@link IllegalArgumentException}. */
     public <T> List<T> get(Fact fact, Function<String, T> parser) {
         String start = fact + " ";
         try {
@@ -86,7 +86,7 @@ public final class FactsFile {
         }
     }
 
-    /** Replaces a fact if it has changed.  Any thread. */
+    /** Replaces the fact's values in memory and in the file, if they have changed. Any thread may call this method. */
     public synchronized void keep(Fact fact, List<?> values) {
         if (get(fact).equals(values.stream().map(Object::toString).toList())) {
             return;
@@ -108,7 +108,7 @@ public final class FactsFile {
                 .toList();
     }
 
-    /** The stored public address. A clone has another node IP, and so does not get that of its original. */
+    /** Returns the public address stored for this node IP. A cloned host has another node IP, and so gets none. */
     public Optional<Ipv4> publicIp(Ipv4 nodeIp) {
         List<Ipv4> pair = get(Fact.PUBLIC_IP, Ipv4::parse);
         return pair.size() == 2 && pair.get(0).equals(nodeIp)
@@ -129,7 +129,7 @@ public final class FactsFile {
         }
     }
 
-    /** For a fact that is only compared: 32 hexadecimal digits. */
+    /** Returns a hash of 32 hexadecimal digits, for a fact that is only compared and never read back. */
     public static String hash(String text) {
         return HexFormat.of().formatHex(Sha256.of(("onlink fact\n" + text).getBytes(StandardCharsets.UTF_8)), 0, 16);
     }

@@ -48,15 +48,12 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.DEAD, DeadHost::parse);
     }
 
-    /**
-     * Reads the file {@code nodes}: the mesh's other hosts, including unreachable ones, except those that are
-     * configured as short-lived (the setting {@code ephemeral}).
-     */
+    /** Reads the file {@code nodes}: the other lasting hosts of the mesh, including those without routes. */
     public static ListFile<KnownNode> nodes(StateDirectory state) {
         return new ListFile<>(state, StateFile.NODES, KnownNode::parse);
     }
 
-    /** Reads the file {@code reserved}: the subnets that are kept free for unreachable hosts until they return. */
+    /** Reads the file {@code reserved}: the subnets that are kept free for hosts that are expected back. */
     public static ListFile<ReservedSubnets.Reserved> reserved(StateDirectory state) {
         return new ListFile<>(state, StateFile.RESERVED, ReservedSubnets.Reserved::parse);
     }
@@ -76,18 +73,12 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.REMOVED, Removal::parse);
     }
 
-    /**
-     * Reads the file {@code former}: the hosts that the mesh does not expect to return, because they are configured as
-     * short-lived (ephemeral), have left, or were dropped from the mesh.
-     */
+    /** Reads the file {@code former}: the hosts that are short-lived, have left or were forgotten. */
     public static ListFile<FormerHost> former(StateDirectory state) {
         return new ListFile<>(state, StateFile.FORMER, FormerHost::parse);
     }
 
-    /**
-     * Reads the file {@code forgotten}: the latest {@code onlink forget} commands, each with the unreachable hosts that
-     * it has declared permanently gone, so that they no longer reserve subnets or block a change of the mesh key.
-     */
+    /** Reads the file {@code forgotten}: the latest {@code onlink forget} commands, each with the hosts it named. */
     public static ListFile<Forgetting> forgotten(StateDirectory state) {
         return new ListFile<>(state, StateFile.FORGOTTEN, Forgetting::parse);
     }
@@ -150,10 +141,7 @@ public final class ListFile<T> {
         }
     }
 
-    /**
-     * Returns the list that was last passed to {@link #keep}, or else the one that was read from the file. If there was
-     * no usable file, the latter is empty.
-     */
+    /** Returns the list last passed to {@link #keep}, or else the file's list; empty if there was no usable file. */
     public List<T> last() {
         return last;
     }

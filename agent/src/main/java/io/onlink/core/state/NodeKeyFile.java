@@ -14,11 +14,11 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file {@code node-key}: this host's private key and its name. A clone with another name makes a key of its own. */
+/** The file {@code node-key}: this host's private key and name. A clone with another name makes its own key. */
 public final class NodeKeyFile {
     private static final StateFile FILE = StateFile.NODE_KEY;
 
-    /** Has the key for a new name until the agent has started with it. A failed start under a wrong name must not destroy the old key. */
+    /** Holds a renamed host's key until the agent starts with it, so a start under a wrong name destroys no key. */
     private static final StateFile NEXT = StateFile.NODE_KEY_NEXT;
 
     private static final int MAX_BYTES = 1024;
@@ -26,7 +26,7 @@ public final class NodeKeyFile {
 
     private NodeKeyFile() {}
 
-    /** The stored key, or a new one. A file that cannot be used is logged and stays: a grant may name its key. */
+    /** Returns the stored key, or a new one. An unusable file is logged and kept, because a grant may name its key. */
     public static NodeKeyPair readOrCreate(StateDirectory state, String name) {
         Path directory = state.path();
         try {
@@ -53,7 +53,7 @@ public final class NodeKeyFile {
         }
     }
 
-    /** The agent has started with this key. If the key is new, it replaces that of the former name. */
+    /** Records that the agent has started with this key. A key made for a new name then replaces the old key. */
     public static void settle(StateDirectory state, String name, NodeKey key) {
         state.now(() -> {
             if (next(state.path(), name).filter(next -> next.key().equals(key)).isPresent()) {
@@ -71,7 +71,7 @@ public final class NodeKeyFile {
         return keys;
     }
 
-    /** @throws IOException also if the file is damaged */
+    /** Returns the key stored for this name, if any. A damaged file also causes an {@link IOException}. */
     public static Optional<NodeKeyPair> read(Path directory, String name) throws IOException {
         return readFile(FILE, directory, name::equals);
     }

@@ -25,7 +25,7 @@ public final class NodeStateFile {
     /** Longest file, in bytes; enough for a number, a name and the maximum of subnets. */
     private static final int MAX_BYTES = 4096;
 
-    /** Like {@code seniority}, for the IPv6 subnets. Agents of version 0.1.0 would lose their rank if that file had them. */
+    /** Holds the IPv6 subnets. Agents of version 0.1.0 would lose their rank if {@code seniority} had them. */
     private static final StateFile IPV6_FILE = StateFile.SENIORITY6;
 
     /** The whole text of {@code seniority} after the node has given up its subnets. */
@@ -36,12 +36,12 @@ public final class NodeStateFile {
     private final StateDirectory state;
     private final String node;
 
-    /** For the node of this name. The name is checked, because the directory may be a copy from another host. */
+    /** Opens the files for a command. A claim under another name is ignored: it may be a copy from another host. */
     public NodeStateFile(Path directory, NodeName name) {
         this(StateDirectory.of(directory), name);
     }
 
-    /** The same for a running agent. */
+    /** Opens the files for a running agent. A claim under another name than {@code name} is ignored. */
     public NodeStateFile(StateDirectory state, NodeName name) {
         this.state = state;
         this.node = name.text();
@@ -75,7 +75,7 @@ public final class NodeStateFile {
         return subnets(false);
     }
 
-    /** The same. With {@code anyName}, the last claim counts also if it had another name. */
+    /** Returns the subnets of the last claim. With {@code anyName}, a claim under another name counts too. */
     public List<Prefix> subnets(boolean anyName) {
         String rank = rank();
         return Stream.of(StateFile.SENIORITY, IPV6_FILE)
@@ -88,7 +88,7 @@ public final class NodeStateFile {
         return new NodeStateFile(directory, new NodeName("any")).subnets(true);
     }
 
-    /** A file with another rank is left from an earlier claim. */
+    /** Returns the subnets in the file; none if it has another rank, and so is left from an earlier claim. */
     private List<Prefix> subnets(StateFile file, String rank, boolean anyName) {
         String[] words = read(file).split(" ", -1);
         if (words.length != 3 || !words[0].equals(rank) || !(anyName || words[2].equals(node))) {
@@ -101,13 +101,13 @@ public final class NodeStateFile {
         }
     }
 
-    /** Whether this is a number that other nodes accept. */
+    /** Returns whether the text is a generation or seniority that other nodes accept. */
     private static boolean isValid(String text) {
         return text.matches("[0-9]{1,19}")
                 && Long.compareUnsigned(Long.parseUnsignedLong(text), ClaimPolicy.MAX_COUNT) <= 0;
     }
 
-    /** Writes both for the next run. Without subnets, the last claim stays: this node chooses its subnet again. */
+    /** Stores generation and claim for the next run. If there are no subnets yet, the stored claim stays. */
     public void keep(long generation, long seniority, List<Prefix> subnets) {
 
         state.now(() -> {

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The file {@code before}: one note in each line, as {@code name = value}. Administrators can read it too. */
+/** The file {@code before}: the host settings that {@code onlink cleanup} restores, as lines {@code name = value}. */
 public final class NotesFile {
     private static final int MAX_BYTES = 64 * 1024;
     private static final String SEPARATOR = " = ";

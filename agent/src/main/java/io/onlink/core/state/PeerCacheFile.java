@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>An empty list is saved only if members have left. Otherwise an isolated host would forget the mesh.
  */
 public final class PeerCacheFile {
-    /** The maximum number of peers in the file. */
     static final int MAX_PEERS = PeerView.MAX_MEMBERS;
 
     private static final String FORMAT = "onlink view 1";
@@ -38,7 +37,7 @@ public final class PeerCacheFile {
     private final StateDirectory state;
     private @Nullable List<Advertisement> kept;
 
-    /** The peers of the last write with their bytes. Most stay the same. For the thread that writes. */
+    /** Caches the encoded advertisements of the last write, as few change. Only the writing thread uses it. */
     private IdentityHashMap<Advertisement, byte[]> written = new IdentityHashMap<>();
 
     public PeerCacheFile(StateDirectory state) {
@@ -46,9 +45,9 @@ public final class PeerCacheFile {
     }
 
     /**
-     * Writes this list soon, unless it is the last one. For one thread; returns at once.
+     * Writes this list soon unless it is unchanged, and returns at once. Only one thread may call this method.
      *
-     * <p>The write has no pause if a peer is gone. After a crash, the next run would restore the routes of that peer.
+     * <p>If a peer is gone, the write begins at once. Otherwise a run after a crash would restore that peer's routes.
      */
     public void keep(List<Advertisement> list) {
         List<Advertisement> before = kept;
@@ -78,7 +77,7 @@ public final class PeerCacheFile {
                 .orElse(List.of());
     }
 
-    /** The same for a command, whose user may not be allowed to read the file. */
+    /** Like {@link #read}, but returns no peers and logs nothing if this user may not read the file. */
     public static List<Advertisement> readIfAllowed(Path directory) {
         return Files.isReadable(StateFile.VIEW.in(directory)) ? read(directory) : List.of();
     }

@@ -31,7 +31,7 @@ public final class RejoinFile implements RejoinStore {
         this.state = state;
     }
 
-    /** Writes this list soon, unless it is the last one. For one thread; returns at once. */
+    /** Writes this list soon unless it is unchanged, and returns at once. Only one thread may call this method. */
     @Override
     public void keep(List<Contact> list) {
         if (!list.equals(kept)) {
@@ -46,7 +46,7 @@ public final class RejoinFile implements RejoinStore {
         return read(state.path());
     }
 
-    /** Empty if there is no usable file. */
+    /** Returns the stored addresses; none if there is no usable file. */
     public static List<Contact> read(Path directory) {
         return StateFile.PLACES
                 .readOrIgnore(

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when the {@link StateFile}s are written, and knows which writes have failed. Any thread.
+ * Decides when the {@link StateFile}s are written, and knows which writes have failed. Thread-safe.
  *
- * <p>Routing must go on while the disk is full, read-only or frozen for a snapshot. So an agent writes on one thread of its own.
+ * <p>Routing must go on while the disk is full, read-only or frozen for a snapshot. So an agent writes on a separate
+ * thread.
  */
 public final class StateDirectory implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -42,7 +43,7 @@ public final class StateDirectory implements AutoCloseable {
     private final Worker thread = new Worker("onlink-state");
     private final Job later = new Job(thread, this::writeAllPending);
 
-    /** The newest write of each file that waits for its pause or its next attempt. */
+    /** The newest write of each file that is still delayed, or that has failed and will be repeated. */
     private final Map<StateFile, Write> pending = new ConcurrentHashMap<>();
 
     private final Map<StateFile, String> failures = new ConcurrentSkipListMap<>();
@@ -61,12 +62,12 @@ public final class StateDirectory implements AutoCloseable {
         this.retry = retry;
     }
 
-    /** For an agent, which must close it. The directory need not exist yet. */
+    /** Returns a directory that writes in the background. The agent must close it. The path need not exist yet. */
     public static StateDirectory ofAgent(Path path) {
         return new StateDirectory(path, true, RETRY);
     }
 
-    /** For a command. Each write runs at once on the calling thread, and is not repeated. */
+    /** Returns a directory for a command. Each write runs at once on the calling thread, and is not repeated. */
     public static StateDirectory of(Path path) {
         return new StateDirectory(path, false, RETRY);
     }
@@ -85,7 +86,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Begins the pending write of this file without its pause. Returns at once. */
+    /** Begins the write that {@link #soon} has delayed for this file, and returns at once. */
     void hurry(StateFile file) {
         if (background) {
             thread.execute(() -> writePending(file));
@@ -106,7 +107,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Writes at once; see {@link #now(Runnable)}. */
+    /** Writes the file without delay, and waits for one second at most; see {@link #now(Runnable)}. */
     void now(StateFile file, Write write) {
         now(() -> attempt(file, write));
     }
@@ -142,7 +143,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** The same for a caller that can go on. Returns whether the file was written. */
+    /** Writes on the calling thread, and returns whether that succeeded. A failure is reported, but not thrown. */
     boolean attempt(StateFile file, Write write) {
         try {
             beforeReturn(file, write);
@@ -178,7 +179,7 @@ public final class StateDirectory implements AutoCloseable {
 
     /** One note that names all files whose last write has failed; empty if there is none. */
     public Optional<Problem> problem() {
-        // The copy constructor relies on the size, and fails if another thread removes an entry meanwhile.
+        // TreeMap's copy constructor relies on the size, and fails if another thread removes an entry meanwhile.
         Map<StateFile, String> failed = new TreeMap<>();
         failures.forEach(failed::put);
         String others =
@@ -203,7 +204,10 @@ public final class StateDirectory implements AutoCloseable {
         return thread.await(FLUSH_WAIT);
     }
 
-    /** The writes of {@link #now} still follow when a frozen disk thaws, because the process may go on with another run. */
+    /**
+     * Flushes the delayed writes, and drops those that remain. The writes of {@link #now} still finish when a frozen
+     * disk thaws, because the process may go on with another run.
+     */
     @Override
     public void close() {
         if (!flush()) {

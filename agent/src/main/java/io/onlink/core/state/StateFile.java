@@ -99,7 +99,7 @@ public enum StateFile {
         return directory.resolve(fileName());
     }
 
-    /** For the docs. */
+    /** Returns the description of the file's content, for the table in the docs. */
     public String content() {
         return content;
     }
@@ -122,7 +122,7 @@ public enum StateFile {
         }
     }
 
-    /** The same for content that the agent can do without. A file that cannot be used is logged with what {@code follows}, and counts as missing. */
+    /** Like {@link #read}, but an unusable file counts as missing. The warning ends with the text {@code follows}. */
     <T> Optional<T> readOrIgnore(Path directory, int maxBytes, Function<byte[], T> decoder, String follows) {
         try {
             return read(directory, maxBytes, decoder);
@@ -133,7 +133,7 @@ public enum StateFile {
         }
     }
 
-    /** Returns when the content is on the disk. A running agent calls it through its {@link StateDirectory}. */
+    /** Replaces the file, and returns when it is on the disk. An agent calls it through {@link StateDirectory}. */
     void write(Path directory, byte[] content) throws IOException {
         AtomicFiles.replace(in(directory), ByteBuffer.wrap(content));
     }

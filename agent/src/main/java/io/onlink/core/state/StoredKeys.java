@@ -11,11 +11,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The file {@code keys}: what {@code onlink key rotate} has left on this host. The agent cannot write the key file.
+ * The file {@code keys}: the result of {@code onlink key rotate}. It exists because the agent cannot write the key
+ * file.
  *
  * @param keys the mesh keys, first the one to encrypt with
- * @param replaced fingerprints, the oldest first. Such a key in the key file stands for {@code keys}
- * @param rotation the step that this host has last taken, as one line; empty for none
+ * @param replaced the fingerprints of replaced keys, the oldest first. Such a key in the key file stands for {@code
+ *     keys}
+ * @param rotation the step of a rotation that this host has last taken, as one line; empty for none
  */
 public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotation) {
     public static final StoredKeys NONE = new StoredKeys(List.of(), List.of(), "");
@@ -31,7 +33,7 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
         }
     }
 
-    /** The keys that count, given those of the key file. */
+    /** Returns the keys in effect: those of the key file, with {@link #keys} in the place of each replaced key. */
     public Keyring over(Keyring file) {
         return file.fingerprints().stream().noneMatch(replaced::contains)
                 ? file
@@ -42,14 +44,17 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
                         .toList());
     }
 
-    /** After which exactly these keys count. Further keys of the file that are among them can still be deleted by hand. */
+    /**
+     * Returns a copy that puts exactly {@code next} into effect. A key of {@code next} that the key file has after its
+     * first key is not marked as replaced, so a user can still delete it by hand.
+     */
     public StoredKeys with(List<MeshKey> next, Keyring file) {
         Set<String> all = new LinkedHashSet<>(replaced);
         Stream.concat(keys.stream(), file.keys().stream())
                 .filter(key -> !next.contains(key))
                 .forEach(key -> all.add(key.fingerprint()));
         all.add(file.fingerprints().get(0));
-        // Those of the file go last, so that they are never forgotten.
+        // The key file's fingerprints go last, so that the limit MAX_REPLACED never drops them.
         file.fingerprints().stream().filter(all::remove).forEach(all::add);
         return new StoredKeys(next, List.copyOf(all), rotation);
     }
@@ -64,11 +69,7 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
         return replaced.stream().filter(one -> !current.contains(one)).toList();
     }
 
-    /**
-     * {@link #NONE} if there is no file.
-     *
-     * @throws IOException also if it is damaged
-     */
+    /** Reads the file, or returns {@link #NONE} if there is none. A damaged file causes an {@link IOException}. */
     public static StoredKeys read(Path directory) throws IOException {
         return StateFile.KEYS.read(directory, MAX_BYTES, StoredKeys::decode).orElse(NONE);
     }
@@ -85,7 +86,7 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
         return lines.stream().filter(line -> line.startsWith(start)).map(line -> line.substring(start.length()));
     }
 
-    /** Returns when it is on the disk. */
+    /** Replaces the file {@code keys}, and returns when it is on the disk. */
     public void write(Path directory) throws IOException {
         List<String> lines = new ArrayList<>();
         keys.forEach(key -> lines.add("key " + key.text()));

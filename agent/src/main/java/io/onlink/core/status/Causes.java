@@ -9,23 +9,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * This class says which error explains which other problems. Status, doctor and the log then show only the cause. The
- * order is that of a packet's needs: this host's link and address, its claim, seeds and peers, and the paths to them.
- * A cause with a subject explains only problems with the same subject.
+ * Says which error explains which other problems. Status, doctor and the log then show only the cause. The order is
+ * that of a packet's needs: this host's link and address, its claim, seeds and peers, and the paths to them. A cause
+ * that is about one peer explains only problems about that peer.
  */
 final class Causes {
-    /** These are the ways in which this host can miss other agents. */
+    /** The problems that mean that this host does not hear other agents. */
     private static final Set<Code> PEERS = EnumSet.of(
             WRONG_KEY, PUBLIC_IP, NO_SEED, NO_SUBNET, ISOLATED, STARTING, PEER_SILENT, HOSTS_GONE, STALE_SEEDS);
 
-    /** These are the ways in which packets to a peer can fail. */
+    /** The problems that mean that packets to a peer fail. */
     private static final Set<Code> PATHS =
             EnumSet.of(RELAYED, GUARD_DROPS, INDIRECT_ONLY, NO_KEYS, NO_TUNNEL, NOT_IN_EFFECT, LOSSY);
 
     private static final Map<Code, Set<Code>> OF = new EnumMap<>(Code.class);
 
     static {
-        // This host's link and address.
+        // Causes in this host's link and address.
         explains(NODE_IP, PEERS, SOURCE, RP_FILTER, OWN_CLAIM, NOT_ENCRYPTED);
         explains(NODE_IP, PATHS);
         explains(KERNEL, GUARD, NO_PROBES);
@@ -38,13 +38,13 @@ final class Causes {
         explains(CONNTRACK, LOSSY);
         explains(ENCRYPT, NOT_ENCRYPTED, NO_KEYS);
 
-        // Its claim, or that of the peer.
+        // Causes in the claim of this host or of the peer.
         explains(ADDRESS_IN_USE, PEERS, OWN_CLAIM, CLAIM, NOT_ENCRYPTED);
         explains(ADDRESS_IN_USE, PATHS);
         explains(NAME_IN_USE, PATHS, OWN_CLAIM);
         explains(OWN_CLAIM, PATHS, WORKLOAD);
 
-        // Seeds and peers.
+        // Causes in the contact with seeds and peers.
         explains(WRONG_KEY, ISOLATED);
         explains(PUBLIC_IP, NO_SEED, ISOLATED, PEER_SILENT);
         explains(NO_SEED, NO_SUBNET, ISOLATED, PEER_SILENT);
@@ -53,7 +53,7 @@ final class Causes {
         explains(ISOLATED, PEER_SILENT);
         explains(TOO_OLD_FOR_NAT, INDIRECT_ONLY);
 
-        // Paths.
+        // Causes in the paths to peers.
         explains(INDIRECT_ONLY, NOT_ENCRYPTED);
         explains(NOT_ENCRYPTED, NO_KEYS, NO_TUNNEL);
         explains(GUARD_DROPS, NO_TUNNEL);

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * All kinds of problem, causes before their symptoms. Each names the label of its line in {@code onlink status}.
- * {@link Causes} says which ones hide others. The table in docs/reference/codes.md is generated from this list.
+ * All kinds of problem, causes before their symptoms. {@link Causes} says which ones hide others. The table in
+ * docs/reference/codes.md is generated from this list.
  */
 public enum Code {
     LOOP_HANGS(Doctor.FAILS, "loop", "a thread of the agent hangs"),
@@ -103,7 +103,7 @@ public enum Code {
     LOSSY(Doctor.PASSES, "", "many probes are lost"),
     BLACK_HOLE(Doctor.PASSES, "", "large packets are lost without an ICMP error");
 
-    /** What an error means for {@code onlink doctor}. It fails if the cause is certainly on this host, and can block the mesh. */
+    /** Whether an error fails {@code onlink doctor}: only if its cause is surely local, and can block the mesh. */
     private enum Doctor {
         FAILS,
         PASSES
@@ -129,7 +129,7 @@ public enum Code {
         };
     }
 
-    /** The label of the line that repeats it among the facts of {@code onlink status}; empty if there is none. */
+    /** Returns the label under which {@code onlink status} repeats such a problem among its facts; empty for none. */
     public String line() {
         return line;
     }
@@ -148,7 +148,7 @@ public enum Code {
         return doctor == Doctor.FAILS;
     }
 
-    /** Whether the checks of the host find it. These are the kinds of {@code onlink_host_obstacles}. */
+    /** Returns whether the host checks find this problem, so that {@code onlink_host_obstacles} counts it. */
     public boolean isObstacle() {
         return line.equals("host");
     }

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A host of the mesh as this one knows it, without asking.
+ * A row of {@code onlink members}: what this host knows about a host of the mesh without asking it.
  *
- * @param address of a dead host, only the one at which it was reached
- * @param boot of its agent's last known run; 0 for a dead host
- * @param version empty for a dead host
- * @param httpPort at which it serves metrics on its node IP; 0 if it does not, -1 if its agent does not tell
- * @param deadSince only for a dead host
+ * @param address the host's address; for a dead host, only the one at which it was reached
+ * @param boot the boot id of its agent's last known run; 0 for a dead host
+ * @param version its agent's version; empty for a dead host
+ * @param httpPort the port at which it serves metrics on its node IP; 0 if it does not, -1 if its agent does not tell
+ * @param deadSince present only for a dead host
  */
 public record MemberStatus(
         NodeName name,
@@ -30,18 +30,18 @@ public record MemberStatus(
         Set<Feature> features,
         int httpPort,
         Optional<Instant> deadSince) {
-    /** Its relation to this host. */
+    /** The state of a member, as this host sees it. */
     public enum Kind {
         SELF,
-        /** Gossip hears its agent. */
+        /** Gossip hears the member's agent. */
         ALIVE,
-        /** Gossip hears its agent, but its claim breaks the rules of the mesh, or another host has its name. */
+        /** Gossip hears the member, but its claim breaks the rules of the mesh, or another host has its name. */
         REFUSED,
-        /** Gossip hears its agent, which has no subnet yet and answers no requests. */
+        /** Gossip hears the member's agent, which has no subnet yet and answers no requests. */
         CHOOSING,
-        /** Gossip does not hear its agent, and its routes stay. */
+        /** Gossip does not hear the member's agent, but the routes to the member stay. */
         SILENT,
-        /** It has lost its routes without a leave. */
+        /** The host has lost its routes without leaving the mesh. */
         DEAD
     }
 
@@ -73,12 +73,12 @@ public record MemberStatus(
                 Optional.of(host.since()));
     }
 
-    /** Whether it is another host whose agent is heard and answers requests. */
+    /** Returns whether the member is another host whose agent is heard, and answers requests for reports. */
     public boolean canBeAsked() {
         return (kind == Kind.ALIVE || kind == Kind.REFUSED) && features.contains(Feature.REPORTS);
     }
 
-    /** What it advertises: off, prefer or require. */
+    /** Returns the member's setting {@code encrypt}, as it advertises it: off, prefer or require. */
     public String encrypt() {
         return features.contains(Feature.ENCRYPT_REQUIRED)
                 ? "require"

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The state of a node at one time. The pages of the agent are functions of this value.
+ * The state of a node at one time. The agent's HTTP pages are computed from this value.
  *
  * @param ready whether the tunnel is up, the view is complete, and routes, masquerading and CNI file are in place. One
  *     broken peer does not change it. If it is false, there is an error among the problems
@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  * @param behindRouter the peers behind shared NAT, by the public address of their router
  * @param refused the claims that get no route
  * @param unrouted why subnets of peers have no route
- * @param problems all of them, also those that another one explains
- * @param notProbing why no peer is probed; empty if they are
+ * @param problems all problems, including those that another problem explains
+ * @param notProbing why no peer is probed; empty if peers are probed
  */
 public record NodeStatus(
         Self self,
@@ -42,14 +42,14 @@ public record NodeStatus(
         List<Line> facts,
         String notProbing) {
     /**
-     * This node.
+     * The node that the status describes.
      *
-     * @param subnets none as long as the agent looks for one
+     * @param subnets its subnets; none while the agent is still choosing one
      * @param encrypt the setting: off, prefer or require
      */
     public record Self(String name, Ipv4 nodeIp, List<Prefix> subnets, String version, String encrypt) {}
 
-    /** A fact that is no problem. */
+    /** A labelled line of information in {@code onlink status}. */
     public record Line(String label, String text) {}
 
     /** The problems that no other one explains, the most important one first. */
@@ -57,7 +57,7 @@ public record NodeStatus(
         return Problem.causesAmong(problems);
     }
 
-    /** The number of those that are no notes. */
+    /** Returns the number of {@link #causes} that are errors, not notes. */
     public long errors() {
         return causes().stream().filter(problem -> !problem.isNote()).count();
     }
@@ -70,12 +70,12 @@ public record NodeStatus(
                 .toList();
     }
 
-    /** Whether a person means this host by the word; see {@link #called}. */
+    /** Returns whether a name or address that a user has typed means this host only; see {@link #called}. */
     public boolean isSelf(String word) {
         return called(word).equals(List.of(new NodeName(self.name)));
     }
 
-    /** The peer that a person means by the word, if there is exactly one; see {@link #called}. */
+    /** Returns the peer that a user means by a name or address, if there is exactly one; see {@link #called}. */
     public Optional<PeerStatus> peer(String word) {
         List<NodeName> called = called(word);
         return peers.stream()
@@ -117,7 +117,7 @@ public record NodeStatus(
         return peers.stream().map(PeerStatus::peer).filter(test).map(Peer::name).toList();
     }
 
-    /** The same status without the other peers. */
+    /** Returns a copy of this status that lists only this peer. */
     public NodeStatus only(PeerStatus peer) {
         return new NodeStatus(
                 self, ready, viewComplete, List.of(peer), behindRouter, refused, unrouted, problems, facts, notProbing);
@@ -163,13 +163,13 @@ public record NodeStatus(
             return thorough;
         }
 
-        /** Asks for all errors, as a scrape does. The result has no peers, because those cost the most time. */
+        /** Limits the status to what a metrics scrape needs: all errors, but no peers, which cost the most time. */
         public Builder errorsOnly() {
             errorsOnly = true;
             return this;
         }
 
-        /** The guard's drops are the only error that needs a read of the kernel. */
+        /** Returns whether to report the packet guard's drops, the only error that needs a read of the kernel. */
         public boolean wantsDrops() {
             return thorough || errorsOnly;
         }
@@ -195,7 +195,7 @@ public record NodeStatus(
             problems.add(problem);
         }
 
-        /** Sets the peers. What is added about other nodes is left out. */
+        /** Sets the peers. The status omits the routes, paths and encryption that are added for any other node. */
         public void view(PeerView peers, boolean complete, Map<NodeName, Silence> silent) {
             view = peers;
             viewComplete = complete;

@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * Whether the traffic with one peer is encrypted.
  *
- * @param detail for people: why not, and what to do; may be empty if it is encrypted
+ * @param detail tells users why the traffic is not encrypted, and what to do; may be empty if it is encrypted
  * @param since start of the encryption in seconds since 1970, or 0. After a restart, the time of the key then in use
  * @param sendsEsp whether packets to the peer leave as ESP
  * @param hasKeys whether the kernel has a key for sending, in use or not
@@ -22,9 +22,9 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
     /** The key exchange is under way. */
     public static final PairStatus EXCHANGING = plain(Kind.NEGOTIATING, "exchanging keys");
 
-    /** The state of a pair. */
+    /** The state of the encryption between this node and the peer. */
     public enum Kind {
-        /** In both directions, and unencrypted packets are dropped. */
+        /** Traffic is encrypted in both directions, and unencrypted packets are dropped. */
         ENCRYPTED,
         /** The key exchange has not finished. */
         NEGOTIATING,
@@ -36,7 +36,7 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
         REFUSED,
         /** This node does not encrypt. */
         OFF,
-        /** This host's kernel refuses a state or a policy. */
+        /** This host's kernel refuses an IPsec state or policy. */
         FAILED;
 
         /** Whether a person has to act. */
@@ -50,12 +50,12 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
         }
     }
 
-    /** A pair without keys. */
+    /** Returns the status of a pair that has no keys and sends no ESP. */
     public static PairStatus plain(Kind kind, String detail) {
         return new PairStatus(kind, detail, 0, false, false);
     }
 
-    /** Such as "encrypted since 2026-01-31T12:00:00Z". */
+    /** Returns the status as a text for users, such as "encrypted since 2026-01-31T12:00:00Z". */
     public String text() {
         return (kind == Kind.ENCRYPTED ? "encrypted since " + Instant.ofEpochSecond(since) : "not encrypted")
                 + (detail.isEmpty() ? "" : ": " + detail);

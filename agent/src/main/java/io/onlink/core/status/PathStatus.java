@@ -31,13 +31,13 @@ public record PathStatus(
         double loss,
         int mtu,
         String carrier) {
-    /** The same path without measurements, because nothing can be measured now. */
+    /** Returns a copy without measurements, for a path that cannot be probed for this reason. */
     public PathStatus unknown(String reason) {
         return new PathStatus(
                 peer, address, PathVerdict.NOT_PROBED, "not measured: " + reason, false, 0, 0, 0, carrier);
     }
 
-    /** The same path with another verdict. */
+    /** Returns a copy with another verdict and text. */
     public PathStatus with(PathVerdict other, String words) {
         return new PathStatus(peer, address, other, words, up, roundTripNanos, loss, mtu, carrier);
     }
@@ -47,7 +47,6 @@ public record PathStatus(
         return other.severity() > severity() ? other : this;
     }
 
-    /** One path for each peer. */
     public static Collection<PathStatus> worstOfEachPeer(List<PathStatus> paths) {
         Map<NodeName, PathStatus> worst = new LinkedHashMap<>();
         paths.forEach(path -> worst.merge(path.peer(), path, PathStatus::worse));
@@ -70,7 +69,7 @@ public record PathStatus(
         return !up && verdict != PathVerdict.NOT_PROBED;
     }
 
-    /** Such as "0.4 ms"; a dash before the first measurement. */
+    /** Returns the round-trip time as text, such as "0.4 ms"; a dash before the first measurement. */
     public String roundTrip() {
         return roundTripNanos == 0 ? "-" : String.format(Locale.ROOT, "%.1f ms", roundTripNanos / 1e6);
     }

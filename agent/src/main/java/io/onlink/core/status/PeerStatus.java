@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * @param silence why its routes stay although gossip does not hear it; empty if gossip does
  * @param routes one for each family that both hosts have, IPv4 first
- * @param paths the same; none without probes
+ * @param paths the measured path of each such family, IPv4 first; none without probes
  */
 public record PeerStatus(
         Peer peer,
@@ -66,12 +66,12 @@ public record PeerStatus(
         return paths.stream().reduce(PathStatus::worse);
     }
 
-    /** The node that forwards the packets of a family. */
+    /** Returns the relay that forwards the packets to this peer, for any address family; empty if there is none. */
     public Optional<NodeName> relay() {
         return routes.stream().flatMap(route -> route.relay.stream()).findFirst();
     }
 
-    /** An address to ping, of the first family that has a route. */
+    /** Returns the peer's address that a user can ping, in the first family that has a route. */
     public Ip address() {
         return address(
                         routes.isEmpty()
@@ -80,7 +80,7 @@ public record PeerStatus(
                 .orElseThrow();
     }
 
-    /** An address to ping, of that family. Empty if the peer has no such subnet. */
+    /** Returns the peer's address in this family that a user can ping; empty if the peer has no such subnet. */
     public Optional<Ip> address(Family family) {
         return peer.address(
                 family,

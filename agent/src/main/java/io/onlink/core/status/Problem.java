@@ -20,15 +20,15 @@ import java.util.stream.Stream;
  * @param command a complete shell command for this host that fixes it; empty if a person has to decide
  */
 public record Problem(Code code, boolean isNote, String subject, String text, String advice, String command) {
-    /** An invitation replaces only a key that a rotation has retired. */
+    /** The advice for a host whose mesh key differs. An invitation replaces only a key that a rotation has retired. */
     public static final String COPY_KEY =
             "After a key change by hand, run 'onlink key save' on a member and copy its key file";
 
-    /** This follows an advice for the authority's host, which may be the host that is gone. */
+    /** Ends an advice to run a command on the authority's host, because that host may be the one that is gone. */
     public static final String LOST_AUTHORITY =
             ". If the authority's host is lost, first restore its backup on a member; see docs/backups.md";
 
-    /** A reason for {@link #untold}. */
+    /** The reason to pass to {@link #untold} if the agent hears no other member. */
     public static final String HEARS_NO_MEMBER = "the agent hears none of them";
 
     private static final int MAX_NAMED = 5;
@@ -61,7 +61,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         return CONTROL.matcher(text).replaceAll("?");
     }
 
-    /** The text as one word of a shell command. */
+    /** Returns the text as one word of a shell command, in quotes if it needs them. */
     public static String word(String text) {
         return text.matches("[\\w.,/+=:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
@@ -72,7 +72,10 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         return names.stream().limit(MAX_NAMED).map(Object::toString).collect(Collectors.joining(", ", "", more));
     }
 
-    /** Returns the command that forgets these hosts. For more than five, it has no names, and lists them itself. */
+    /**
+     * Returns the command that forgets these hosts. For more than five hosts it has no names, because {@code onlink
+     * forget} then lists them itself.
+     */
     public static String forget(List<?> hosts) {
         return hosts.size() > MAX_NAMED
                 ? "onlink forget"
@@ -102,7 +105,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         return new Problem(code, true, subject, text, advice, command);
     }
 
-    /** Advice and command; empty if there is neither. */
+    /** Returns the advice followed by the command, as one text; empty if there is neither. */
     public String fix() {
         return command.isEmpty() ? advice : advice + ": " + command;
     }
@@ -111,7 +114,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
     public static List<Problem> causesAmong(Collection<Problem> all) {
         Set<List<?>> errors = new HashSet<>();
         all.stream().filter(one -> !one.isNote).forEach(one -> errors.add(List.of(one.code, one.subject)));
-        // Several subjects can share one problem.
+        // Problems that differ only in their subject are listed once.
         Set<Problem> seen = new HashSet<>();
         return all.stream()
                 .filter(one -> one.code.causes().stream()
@@ -127,7 +130,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         return String.join("\t", code.name(), Boolean.toString(isNote), subject, text, advice, command) + "\n";
     }
 
-    /** Reads a line of {@link #encode}. Empty if it is none, or has a code of another version. */
+    /** Parses a line that {@link #encode} has written. Empty if the line is malformed, or its code is unknown. */
     public static Optional<Problem> decode(String line) {
         String[] parts = line.split("\t", -1);
         return Stream.of(Code.values())

@@ -9,23 +9,23 @@ import java.util.stream.Stream;
 /**
  * How far a new host has got, for {@code onlink init} and {@code onlink join}.
  *
- * @param text what it waits for, or what it has achieved; may be empty
- * @param peers with {@link Stage#UNTESTED}, tunnel addresses to ping
+ * @param text what the host waits for, or what it has achieved; may be empty
+ * @param peers in the stage {@link Stage#UNTESTED}, the tunnel addresses to ping
  */
 public record Progress(Stage stage, String text, List<Ip> peers) {
-    /** In the order in which a host passes them. */
+    /** The stages of a new host's start, in the order in which the host passes them. */
     public enum Stage {
-        /** The agent needs only time. */
+        /** The agent is still starting, and needs nothing from others. */
         WORKING,
-        /** It waits for another host, or for a person. */
+        /** The agent waits for another host, or for a person. */
         WAITING,
-        /** It is ready, but no peer has answered through the tunnel. */
+        /** The agent is ready, but no peer has answered through the tunnel. */
         UNANSWERED,
-        /** It is ready, and has no peer. */
+        /** The agent is ready, and has no peer. */
         ALONE,
-        /** It is ready and has peers, but does not probe them. */
+        /** The agent is ready and has peers, but does not probe them. */
         UNTESTED,
-        /** It is ready, and a peer has answered through the tunnel. */
+        /** The agent is ready, and a peer has answered through the tunnel. */
         CONNECTED
     }
 
@@ -35,7 +35,7 @@ public record Progress(Stage stage, String text, List<Ip> peers) {
                 + peers.stream().map(peer -> "\t" + peer).collect(Collectors.joining());
     }
 
-    /** Reads a line of {@link #encode}. Empty if it is none. */
+    /** Parses a line that {@link #encode} has written. Empty if the line has no known stage or no text field. */
     public static Optional<Progress> decode(String line) {
         List<String> parts = List.of(line.replace("\n", "").split("\t", -1));
         return Stream.of(Stage.values())

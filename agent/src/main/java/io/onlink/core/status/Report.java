@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
  * What a node says about itself when another one asks. All texts are short and printable, wherever they come from.
  *
  * @param problems the number of its problems, as in the verdict of {@code onlink status}
- * @param problemCode of the most important one; empty if there is none
- * @param problem its text
- * @param settings those that nodes share, and the fingerprints of its keys
+ * @param problemCode the code of the most important problem; empty if there is none
+ * @param problem the text of that problem
+ * @param settings the settings that nodes share, and the fingerprints of its keys
  * @param peers the number of its peers
- * @param reached of those, the ones that answer through the tunnel
- * @param encrypted of its peers, the ones with which it encrypts
- * @param paths at most {@value #MAX_PATHS}
- * @param allPaths whether these are all its paths; otherwise they are bad ones
+ * @param reached the number of peers that answer through the tunnel
+ * @param encrypted the number of peers with which it encrypts
+ * @param paths its paths to peers, at most {@value #MAX_PATHS}
+ * @param allPaths whether {@code paths} is complete; otherwise it has only bad paths
  * @param badPaths the number of its bad paths, listed or not
  * @param relayed for people: the peers that it reaches through relays, such as "c via b"; empty if there are none
  */
@@ -37,7 +37,7 @@ public record Report(
         String relayed) {
     public static final int MAX_PATHS = 64;
 
-    /** Under this key, the settings list the node's join tokens. Each has the form "ID GROUP", between commas. */
+    /** The key in {@link #settings} for the node's join tokens. Its value lists "ID GROUP" for each, with commas. */
     public static final String TOKENS = "join tokens";
 
     /** Longest text of a problem or a setting, in characters. */
@@ -68,12 +68,12 @@ public record Report(
             text = clipped(text, MAX_TEXT);
         }
 
-        /** Whether it is known not to be ok. */
+        /** Returns whether the path has a known fault. A path that is not probed is not bad. */
         public boolean isBad() {
             return !verdict.equals(PathVerdict.OK.label()) && !verdict.equals(PathVerdict.NOT_PROBED.label());
         }
 
-        /** For a member whose subnets get no route. */
+        /** Returns the path entry for a member whose subnets get no route. */
         public static PeerPath unrouted(String peer, String text) {
             return new PeerPath(peer, PathVerdict.ROUTE_MISSING.label(), false, "-", text);
         }

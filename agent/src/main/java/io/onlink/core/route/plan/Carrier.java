@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A way in which packets to a peer leave this host. The package {@code feature.carrier} has all but plain IPIP. */
+/** A means to send packets to peers, such as IPIP or WireGuard. All but plain IPIP are in {@code feature.carrier}. */
 public interface Carrier {
     /**
      * What a carrier's packets look like.
      *
      * @param id names the format in probes, 1 to 255; it never changes
-     * @param name for people
-     * @param overhead bytes that it adds to each packet, before encryption
-     * @param families what it can carry
+     * @param name the name that users see, such as ipip
+     * @param overhead the bytes that the carrier adds to each packet, before encryption
+     * @param families the address families that it can carry
      * @param outer its packets between the two node IPs; empty if it has none, so that ESP cannot protect it
      */
     record Format(int id, String name, int overhead, Set<Family> families, Optional<Outer> outer) {}
@@ -28,57 +28,57 @@ public interface Carrier {
     /** The way to a peer; empty if this carrier is no candidate for it now. */
     Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links);
 
-    /** Whether a peer may be unable to receive its packets, so that a probe has to pass first. */
+    /** Returns whether a probe must pass before this carrier is used, because a peer may not receive its packets. */
     default boolean needsTrial() {
         return true;
     }
 
-    /** Bytes to leave for another carrier, inside which its packets travel. */
+    /** Returns the bytes to reserve in the MTU for another carrier, inside which this carrier's packets travel. */
     default int headroom() {
         return 0;
     }
 
-    /** The setting that asks for it wherever it can be used, such as {@code udp: always}; empty if none does. */
+    /** Returns the setting that makes this carrier the preferred one, such as {@code udp: always}; empty if none. */
     default String setting() {
         return "";
     }
 
-    /** Whether it serves only while another carrier is blocked. */
+    /** Returns whether this carrier is used only while another carrier is blocked. */
     default boolean isFallback() {
         return false;
     }
 
-    /** Whether a third node forwards its packets. */
+    /** Returns whether a third node forwards this carrier's packets. */
     default boolean isRelayed() {
         return false;
     }
 
-    /** Whether it discards all packets; see {@link NeighbourProof}. */
+    /** Returns whether this carrier discards all packets, until a {@link NeighbourProof} allows another way. */
     default boolean isDeadEnd() {
         return false;
     }
 
-    /** The settings of its link, if that is WireGuard's. Such a carrier encrypts without ESP. */
+    /** Returns the settings of this carrier's WireGuard link, if it has one. Such a carrier encrypts without ESP. */
     default Optional<WireGuardState.Settings> wireGuard() {
         return Optional.empty();
     }
 
-    /** Whether it reaches only peers on the same link. */
+    /** Returns whether this carrier reaches only peers on the same link as this host. */
     default boolean needsNeighbour() {
         return false;
     }
 
-    /** What this node advertises for it. */
+    /** Returns the feature bits by which this node advertises the carrier. */
     default Set<Feature> features() {
         return Set.of();
     }
 
-    /** The link that it needs even without a peer. */
+    /** Returns the link that all peers share on this carrier, if any. It is created even if there is no peer. */
     default Optional<Device> sharedDevice() {
         return Optional.empty();
     }
 
-    /** What the guard has to check for its packets, besides those that arrive on a link for one peer. */
+    /** Returns the guard's rules for this carrier. {@link Carriers} adds those for per-peer and WireGuard links. */
     default List<GuardRule> guardRules(Plan plan) {
         return List.of();
     }

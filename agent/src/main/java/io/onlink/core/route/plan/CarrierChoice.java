@@ -34,11 +34,11 @@ final class CarrierChoice {
         this.facts = facts;
     }
 
-    /** Chooses among the ways whose links are ready. */
+    /** Returns the hop for each peer and family, chosen among the ways whose links are ready. */
     List<Hop> hops(Plan plan, Dump dump, int tunnelMtu) {
         Map<String, Link> links = new HashMap<>();
         dump.links().forEach(link -> links.put(link.name(), link));
-        // By tunnel address, because an absent host keeps its carrier with a route to that address alone.
+        // The key is the tunnel address, because an absent host keeps its carrier by a route to that address alone.
         Map<Ip, Route> routes = new HashMap<>();
         dump.table().routes().stream()
                 .filter(Route::intact)
@@ -68,7 +68,7 @@ final class CarrierChoice {
         Link link = links.get(way.via().linkOr(settings.tunnel()));
         boolean encrypted = way.takesEsp() && facts.encrypted(way.endpoint());
         int linkMtu = link == null ? 0 : link.mtu();
-        // A larger IPv6 packet would arrive in fragments of the outer one, and the peer could not forward it.
+        // IPv6 must also fit the peer's tunnel MTU: the peer could not forward a packet that arrives in fragments.
         int common = family == Family.IPV6 && peer.tunnelMtu() > 0 ? Math.min(tunnelMtu, peer.tunnelMtu()) : tunnelMtu;
         int carried = Carriers.mtu(way.carrier(), common, encrypted);
         // With br_netfilter, this host joins a workload's IPv6 fragments and cuts them to the route's MTU. They must
@@ -85,7 +85,10 @@ final class CarrierChoice {
         return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
     }
 
-    /** Only WireGuard passes shared NAT. The tunnel has the routes until the pair has exchanged its keys, and found its relay. */
+    /**
+     * Returns the ways that pass shared NAT, which only WireGuard does. Until the pair has exchanged its keys and found
+     * its relay, returns the ways without WireGuard.
+     */
     private static List<Way> throughNat(List<Way> ways, Optional<Route> installed) {
         boolean moved = installed
                 .filter(route -> route.via().link().equals(Device.RELAY_LINK))
@@ -109,7 +112,7 @@ final class CarrierChoice {
         return Optional.empty();
     }
 
-    /** Until it is measured again, a reduced MTU stays, corrected for the overhead of another carrier. */
+    /** Returns the installed route's reduced MTU, corrected for the overhead of {@code way}; 0 if not reduced. */
     private static int inheritedMtu(Route installed, Way way, List<Way> ways) {
         if (installed.mtu() == 0) {
             return 0;
@@ -145,7 +148,7 @@ final class CarrierChoice {
                 .or(() ->
                         ways.stream().filter(way -> !way.carrier().needsTrial()).findFirst())
                 .orElse(ways.get(0));
-        // WireGuard and the relay are tried at the same time, and the relay may pass a moment earlier.
+        // WireGuard and the relay are tried together. The relay may pass first, so it waits for WireGuard's result.
         boolean undecided = false;
         for (Way way : ways) {
             Trial trial = trial(peer, family, way);

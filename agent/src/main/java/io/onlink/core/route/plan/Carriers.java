@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public record Carriers(
         List<Carrier> list, Optional<OuterHeader> header, boolean encrypts, boolean required, List<Carrier> idle) {
-    /** The tunnel only. */
+    /** Plain IPIP through the tunnel, without any other carrier or encryption. */
     public static final Carriers PLAIN =
             new Carriers(List.of(new SharedIpip()), Optional.empty(), false, false, List.of());
 
@@ -55,7 +55,7 @@ public record Carriers(
         return ways;
     }
 
-    /** What a firewall has to accept for IPv4 to and from a peer with the same settings. */
+    /** Returns the outer packets that a firewall must accept for IPv4 traffic with a peer of the same settings. */
     public List<Outer> outers() {
         Stream<Outer> best = list.stream()
                 .filter(carrier ->
@@ -101,12 +101,12 @@ public record Carriers(
         return new GuardRule.WholeProbes(nodeIps, mixedLinks);
     }
 
-    /** What this node advertises for them. */
+    /** Returns the feature bits by which this node advertises its carriers. */
     public Set<Feature> features() {
         return list.stream().flatMap(carrier -> carrier.features().stream()).collect(Collectors.toSet());
     }
 
-    /** The node IPs for which the choice depends on this host's route to them. */
+    /** Returns the node IPs that may be on this host's link; none if no carrier {@link Carrier#needsNeighbour}. */
     public List<Ipv4> neighbourCandidates(PeerView view) {
         return list.stream().anyMatch(Carrier::needsNeighbour)
                 ? view.routed().stream().map(Peer::nodeIp).toList()
@@ -116,7 +116,7 @@ public record Carriers(
     /** The largest packet in bytes that every carrier in normal use takes, given the tunnel's MTU. */
     public int smallestMtu(int tunnelMtu) {
         return list.stream()
-                // With encryption, WireGuard is only a few bytes smaller, and may be the carrier of all paths.
+                // With encryption, WireGuard counts too: its MTU is only a few bytes lower, and all paths may use it.
                 .filter(carrier -> !carrier.isFallback()
                         || (encrypts && carrier.format().outer().equals(Optional.of(Outer.WIREGUARD))))
                 .mapToInt(carrier ->

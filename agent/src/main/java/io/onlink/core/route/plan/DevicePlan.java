@@ -27,10 +27,13 @@ public final class DevicePlan {
     /** How long an unused link stays. The peer may still send through it. */
     static final Duration LINGER = Duration.ofSeconds(10);
 
-    /** The same for a peer's link from the previous run. A starting agent needs longer to notice that the peer's agent has stopped. */
+    /**
+     * How long a peer's unused link from the previous run stays. A starting agent needs longer than {@link #LINGER} to
+     * notice that the peer's agent has stopped.
+     */
     static final Duration START_LINGER = Duration.ofSeconds(30);
 
-    /** The same for a UDP port. It stays longer, because it does not change where other packets arrive. */
+    /** How long an unused UDP port stays open. Unlike a link, a port does not change where other packets arrive. */
     static final Duration PORT_LINGER = Duration.ofMinutes(6);
 
     /** When each planned deletion is due, in nanoseconds. */
@@ -38,19 +41,19 @@ public final class DevicePlan {
 
     private OptionalLong dueAt = OptionalLong.empty();
 
-    /** The links that the first pass has found and not wanted, and when their {@link #START_LINGER} ends. Null before the first pass. */
+    /** When {@link #START_LINGER} ends for each unwanted link that the first pass found. Null before that pass. */
     private @Nullable Map<String, Long> inherited;
 
     /** The node IPs whose links the next call of {@link #delete} does not keep. */
     private final Set<Ipv4> expelled = new HashSet<>();
 
     /**
-     * The links through which peers may still send, by name.
+     * The names of the links through which peers may still send.
      *
-     * @param withoutAgent those whose peer cannot change its carrier now
+     * @param withoutAgent the links of peers whose agent is silent, and which therefore cannot change their carrier
      */
     public record PeerUse(Set<String> all, Set<String> withoutAgent) {
-        /** A sit link ignores IPsec policies, so a host that requires encryption keeps none for a peer. */
+        /** Finds these peers' links. If encryption is required, sit links are omitted: they ignore IPsec policies. */
         public static PeerUse of(Dump dump, List<Peer> peers, PathFacts facts, Carriers carriers) {
             Map<Ipv4, List<String>> links = dump.devices().stream()
                     .filter(device -> !(carriers.required() && device.kind().equals("sit")))
@@ -68,7 +71,7 @@ public final class DevicePlan {
         }
     }
 
-    /** The changes that make these links ready. */
+    /** Returns the next changes that create and configure the wanted links, and open their UDP ports. */
     public static List<Change> create(Dump dump, Map<Device, Carrier> wanted, TunnelSettings settings, int tunnelMtu) {
         List<Change> changes = new ArrayList<>();
         ports(wanted.keySet()).stream()
@@ -76,7 +79,7 @@ public final class DevicePlan {
                 .forEach(port -> changes.add(new Change.SetUdpPort(port, true)));
         Map<String, Link> links = new HashMap<>();
         dump.links().forEach(link -> links.put(link.name(), link));
-        // Unlike a peer's own ipip link, WireGuard leaves IPIP to the tunnel while the route back leads elsewhere.
+        // A peer may still send IPIP to the tunnel while the route back uses WireGuard, so rp_filter must be loose.
         if (wanted.keySet().stream().anyMatch(Device::isWireGuard)
                 && dump.link(settings.tunnel())
                         .filter(link ->
@@ -92,7 +95,7 @@ public final class DevicePlan {
             Optional<Link> link = Optional.ofNullable(links.get(device.name()));
             Optional<Device> found = link.flatMap(there -> there.tunnel().device());
             if (!found.equals(Optional.of(device))) {
-                // The rest follows once the link is known to be ours.
+                // A later call configures the link, once a dump shows that it is ours.
                 changes.add(new Change.WriteDevice(device, found.isPresent()));
                 return;
             }
@@ -110,7 +113,7 @@ public final class DevicePlan {
         return changes;
     }
 
-    /** The link to this node IP goes without {@link #LINGER}, because the host keeps its IPsec keys as long as its link exists. */
+    /** Makes the links to this node IP skip {@link #LINGER}, because the host's IPsec keys last as long as they do. */
     public void expelled(Ipv4 nodeIp) {
         expelled.add(nodeIp);
     }
@@ -169,7 +172,7 @@ public final class DevicePlan {
         return due;
     }
 
-    /** When the last call of {@link #delete} needs the next one, in nanoseconds. */
+    /** Returns when {@link #delete} must be called again, in monotonic nanoseconds; empty if nothing is pending. */
     public OptionalLong dueAt() {
         return dueAt;
     }

@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param need the larger one of the two nodes' needs
  * @param first whether WireGuard ranks above the unencrypted carriers and ESP
- * @param key the peer's
- * @param relay the port of a third node that forwards between the two
+ * @param key the peer's public WireGuard key
+ * @param relay the address and port of a third node that forwards between the two
  */
 public record Fallback(Need need, boolean first, WireGuardKey key, Optional<UdpEndpoint> relay) {
     /** The carriers that a node uses or wants to try. Each includes those before it. */

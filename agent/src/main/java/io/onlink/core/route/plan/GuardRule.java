@@ -13,7 +13,7 @@ public sealed interface GuardRule {
      */
     record PeerLink(String link, Ipv4 nodeIp) implements GuardRule {}
 
-    /** A link that checks the sources of its packets itself, as WireGuard does. They must go to this node's subnets. */
+    /** A link that checks source addresses itself, as WireGuard does. Its packets must go to this node's subnets. */
     record Authenticated(String link) implements GuardRule {}
 
     /**
@@ -36,19 +36,19 @@ public sealed interface GuardRule {
     record SourcePorts(Outer outer, int count) implements GuardRule {}
 
     /**
-     * Packets from peers' subnets that arrive without a tunnel.
+     * Drops packets from peers' subnets that arrive without a tunnel.
      *
-     * @param nodeIps the only peers whose IPv4 subnets may be the source of such packets; may be empty
+     * @param nodeIps the peers whose IPv4 subnets are exempt; may be empty
      */
     record WithoutTunnel(Set<Ipv4> nodeIps) implements GuardRule {}
 
     /**
-     * Whose large probes are dropped if they arrive in fragments; see {@link Hop#mayFragment}. Packets of L4S (RFC 9331) look the same, so
-     * the rule is only for peers that then lower their MTU.
+     * Drops large probes that arrive in fragments; see {@link Hop#mayFragment}. Packets of L4S (RFC 9331) look the
+     * same, so the rule is only for peers that lower their MTU when such probes are lost.
      *
-     * @param nodeIps those peers
-     * @param mixedLinks the WireGuard links that other peers use too. Only there is the source checked, because relays and NAT
-     *     gateways change it
+     * @param nodeIps the peers to which the rule applies
+     * @param mixedLinks the WireGuard links that other peers use too. The outer source is checked only on these links,
+     *     because relays and NAT gateways change it
      */
     record WholeProbes(Set<Ipv4> nodeIps, Set<String> mixedLinks) implements GuardRule {}
 }

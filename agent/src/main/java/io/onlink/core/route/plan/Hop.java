@@ -9,14 +9,14 @@ import java.util.Optional;
 /**
  * How packets of one family go to one peer.
  *
- * @param peer with its subnets of that family, and the MTU of their routes
- * @param way the one in use
+ * @param peer the peer with its subnets of that family, and the MTU of their routes
+ * @param way the way in use
  * @param ways all candidates, the best one first
  * @param encrypted whether ESP protects the packets
  * @param maxMtu the largest packet in bytes that the way takes if the underlay passes full packets
  */
 public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int maxMtu) {
-    /** The codepoint ECT(1) of RFC 3168. Every carrier copies it to the outer header, and almost no other traffic has it. */
+    /** Marks large probes: ECT(1) of RFC 3168. Carriers copy it to the outer header, and little else uses it. */
     public static final int PROBE_ECN = 1;
 
     public Family family() {
@@ -37,7 +37,10 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return Carriers.mtu(way.carrier(), 1500 - LinkPlan.OVERHEAD, encrypted);
     }
 
-    /** Whether its ways get trials. Through shared NAT, they also tell the peer's kernel a new address at once. */
+    /**
+     * Returns whether the ways get trials: if there are several, or if WireGuard is in use. Through shared NAT, trials
+     * also tell the peer's kernel a new address at once.
+     */
     public boolean hasTrials() {
         return ways.size() > 1 || way.wireGuard().isPresent();
     }
@@ -50,17 +53,17 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
                 .orElse(ways.get(0));
     }
 
-    /** The ways that the peer moves to although the {@link #base} works. */
+    /** Returns the ways that rank above {@link #base}. Traffic moves to one of them once its trial passes. */
     public List<Way> preferred() {
         return ways.size() == 1 ? List.of() : ways.subList(0, ways.indexOf(base()));
     }
 
-    /** The carrier for people, such as {@code ipip}, {@code gre+esp} or {@code relay via c}. */
+    /** Returns the carrier's name for users, such as {@code ipip}, {@code gre+esp} or {@code relay via c}. */
     public String carrier() {
         return way.text() + (encrypted ? "+esp" : "");
     }
 
-    /** What the underlay must allow, for people. */
+    /** Returns a text for users that names the packets that the underlay must allow for this hop. */
     public String needs() {
         Carrier carrier = (way.carrier().isDeadEnd() ? base() : way).carrier();
         Optional<Outer> outer =

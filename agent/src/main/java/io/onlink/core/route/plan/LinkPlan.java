@@ -57,7 +57,7 @@ public final class LinkPlan {
         return Optional.empty();
     }
 
-    /** The tunnel, if its local address is not the node IP. It must be created again: the node IP may have changed. */
+    /** Returns the tunnel if it is bound to another address than the node IP, and so must be created again. */
     public static Optional<Link> stale(Dump dump, TunnelSettings want) {
         return dump.link(want.tunnel())
                 .filter(link -> link.kind().equals("ipip")
@@ -90,7 +90,7 @@ public final class LinkPlan {
         return link.kind().isEmpty() ? "a hardware interface" : "of kind " + link.kind();
     }
 
-    /** The changes, in an order that works; empty if both links are as desired. */
+    /** Returns the changes that configure forwarding, the bridge and the tunnel, in the order to apply them. */
     public static List<Change> between(Dump dump, TunnelSettings want) {
         List<Change> changes = new ArrayList<>();
         if (want.forwarding()) {
@@ -119,7 +119,10 @@ public final class LinkPlan {
         return changes;
     }
 
-    /** An address in the network of another link may be that network's router. One that workloads use already stays. */
+    /**
+     * Returns whether the bridge may have this address. An address in another link's network may belong to that
+     * network's router, so it is allowed only if the bridge has it already.
+     */
     private static boolean mayHave(Dump dump, String bridge, Link.Address gateway) {
         return dump.link(bridge).filter(link -> link.has(gateway)).isPresent()
                 || dump.links().stream()
@@ -128,7 +131,7 @@ public final class LinkPlan {
                         .noneMatch(network -> network.contains(gateway.ip()));
     }
 
-    /** The changes that make the host and these links forward IPv4. The switch of the host sets those of all links. */
+    /** Returns the changes that make the host and these links forward IPv4. The host's sysctl also sets all links. */
     public static List<Change> forwarding(Dump dump, String... links) {
         Stream<String> off =
                 dump.forwarding() ? Stream.of(links).filter(dump.notForwarding()::contains) : Stream.of("");
@@ -173,8 +176,8 @@ public final class LinkPlan {
     }
 
     /**
-     * The address itself, unless it may move to another host, as those of keepalived do. Then an address of the same link
-     * that stays.
+     * Returns {@code address}, unless it may move to another host, as those of keepalived do. In that case, returns a
+     * fixed address of the same link, if there is one.
      */
     public static Ipv4 fixedAddress(Dump dump, Ipv4 address) {
         return dump.links().stream()
@@ -198,7 +201,7 @@ public final class LinkPlan {
         configure(name, link, addresses, mtu, changes);
     }
 
-    /** Adds the changes that give a link these addresses and this MTU, 0 for any, and set it up. */
+    /** Adds the changes that give a link these addresses and this MTU, and set it up. An MTU of 0 is not set. */
     static void configure(
             String name, Optional<Link> link, List<Link.Address> addresses, int mtu, List<Change> changes) {
         if (mtu != 0 && link.map(l -> l.mtu() != mtu).orElse(true)) {
@@ -209,7 +212,7 @@ public final class LinkPlan {
                 changes.add(new Change.AddAddress(name, address));
             }
         }
-        // Addresses of an earlier subnet. After the new one, because a link without any address loses its routes.
+        // Old addresses are deleted after the new ones are added, because a link without any address loses its routes.
         link.map(Link::ownAddresses).orElse(List.of()).stream()
                 .filter(old -> addresses.stream().noneMatch(old::same))
                 .forEach(old -> changes.add(new Change.DeleteAddress(name, old)));

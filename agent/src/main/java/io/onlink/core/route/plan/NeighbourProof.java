@@ -11,17 +11,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps unencrypted packets from a machine that only has the address of a neighbour. A host behind shared NAT may move to another LAN, and
- * many LANs use the same addresses.
+ * Prevents unencrypted packets from going to a stranger that has the private address of a neighbouring peer. A host
+ * behind shared NAT may move to another LAN, and many LANs use the same addresses.
  *
- * <p>A neighbour gets such packets after a trial has passed. The installed route is the record of that proof, so it lasts while either agent is
- * stopped. It ends when the neighbour's address changes, or when this host loses its link or its node IP.
+ * <p>A neighbour gets such packets only after a trial has passed. The installed route records that proof, so the proof
+ * lasts while either agent is stopped. It ends when the neighbour's address changes, or when this host loses its link
+ * or its node IP.
  */
 final class NeighbourProof {
     private final Dump dump;
     private final boolean attached;
 
-    /** By tunnel address, because an absent host has a route to that address alone. Null until a neighbour needs it. */
+    /** The installed routes by tunnel address, the only address of an absent host with a route. Null until needed. */
     private @Nullable Map<Ip, Route> routes;
 
     NeighbourProof(Dump dump, TunnelSettings settings) {
@@ -36,7 +37,7 @@ final class NeighbourProof {
         return attached;
     }
 
-    /** The same ways, with a dead end only if the traffic may need it. A WireGuard way on the same link takes its place. */
+    /** Returns the ways without the final dead end if another way is proven, or uses the dead end's link. */
     List<Way> needed(Peer peer, List<Way> ways) {
         Way last = ways.isEmpty() ? null : ways.get(ways.size() - 1);
         if (last == null || !last.carrier().isDeadEnd()) {
@@ -48,7 +49,7 @@ final class NeighbourProof {
         return spare ? List.copyOf(others) : ways;
     }
 
-    /** The ways that the traffic to a peer may take. All of them if none is safe, which only a refused link or an absent host causes. */
+    /** Returns the ways that use WireGuard or are proven. If a refused link or absent host leaves none, returns all. */
     List<Way> allowed(Peer peer, List<Way> ways, Predicate<Way> passes) {
         List<Way> safe = ways.stream()
                 .filter(way -> !isPlain(way) || holds(peer, way) || (attached && passes.test(way)))
@@ -56,7 +57,7 @@ final class NeighbourProof {
         return safe.isEmpty() ? ways : safe;
     }
 
-    /** ESP counts too: its policies name the node IP, which a host loses when it moves. */
+    /** Returns whether the way needs a proof. ESP does too: its policies name a node IP that a moved host loses. */
     private static boolean isPlain(Way way) {
         return way.carrier().wireGuard().isEmpty();
     }

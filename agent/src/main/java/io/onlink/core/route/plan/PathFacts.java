@@ -7,11 +7,11 @@ import io.onlink.core.mesh.Peer;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What is known about the paths to peers at one moment. The defaults know nothing. */
+/** What is known about the paths to peers at one moment. The default methods answer as if nothing were known. */
 public interface PathFacts extends ProbeResults {
     PathFacts NONE = new PathFacts() {};
 
-    /** The measured path MTU through a {@code Via.link} in bytes: 0 for all that the carrier allows, empty while it is unknown. */
+    /** Returns the measured path MTU through this link in bytes: 0 for the carrier's maximum, empty if unknown. */
     default OptionalInt mtu(Peer peer, Family family, String link) {
         return OptionalInt.of(peer.mtu());
     }

@@ -30,7 +30,7 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
         return peer().features().contains(feature);
     }
 
-    /** Whether the traffic of a family takes such a way. */
+    /** Returns whether the way in use, for any address family, matches the predicate. */
     public boolean uses(Predicate<Way> way) {
         for (Hop hop : hops) {
             if (way.test(hop.way())) {
@@ -52,7 +52,7 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
         return false;
     }
 
-    /** Whether probes reach the peer's IPv4 tunnel address without a relay. They fail if the peer has no such address. */
+    /** Returns whether probes reach the peer's IPv4 tunnel address without a relay; {@code FAILS} if it has none. */
     public Trial direct(ProbeResults facts) {
         Hop first = hops.get(0);
         return first.family() != Family.IPV4

@@ -55,7 +55,7 @@ public final class PeerIndex {
         }
     }
 
-    /** The index after another pass. Most passes change nothing, and keep this index. */
+    /** Returns the index for the hops and runs of a later pass, or this index if they are unchanged. */
     public PeerIndex updated(List<Hop> newHops, List<Advertisement> newAlive) {
         return alive.equals(newAlive) && hops.equals(newHops) ? this : new PeerIndex(newHops, newAlive);
     }
@@ -68,7 +68,7 @@ public final class PeerIndex {
         return Optional.ofNullable(agents.get(new Host(peer.name(), peer.nodeIp())));
     }
 
-    /** In the order of the hops. */
+    /** Returns all peers, in the order of their hops. */
     public Collection<PeerEntry> all() {
         return Collections.unmodifiableCollection(byName.values());
     }
@@ -82,12 +82,12 @@ public final class PeerIndex {
         return Optional.ofNullable(byBoot.get(boot));
     }
 
-    /** Matches the tunnel address of any of the peer's subnets. */
+    /** Returns the peer that has this tunnel address in any of its subnets. */
     public Optional<PeerEntry> atTunnel(Ip address) {
         return Optional.ofNullable(byTunnel.get(address));
     }
 
-    /** Whether the first family of this peer goes through a relay. */
+    /** Returns whether the peer's first hop, which is that of IPv4 if it has one, goes through a relay. */
     public boolean isRelayed(NodeName name) {
         return named(name).filter(peer -> peer.hops().get(0).way().isRelayed()).isPresent();
     }

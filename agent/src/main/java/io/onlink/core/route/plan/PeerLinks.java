@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/** What carriers need to know about the links of peers, in one pass. Not thread-safe. */
+/** Tells carriers the names of the peers' links, and which are in use. Valid for one pass; not thread-safe. */
 public final class PeerLinks {
-    /** 36^5: a hash has five letters and digits. */
+    /** The number of different hashes in link names, 36^5: a hash has five letters and digits. */
     private static final long HASHES = 60_466_176;
 
     private final List<Peer> peers;
@@ -32,7 +32,7 @@ public final class PeerLinks {
     private final Set<String> routed;
     private final boolean routesToPeerLinks;
 
-    /** The names that several peers would get. Null until a carrier asks: most passes have no such link. */
+    /** The link names that several peers would get. Null until a carrier asks, which none does in most passes. */
     private @Nullable Set<String> shared;
 
     /** The installed WireGuard peers by link and tunnel address, and the routes through them. Null until a carrier asks. */
@@ -53,7 +53,7 @@ public final class PeerLinks {
                 .anyMatch(device -> !device.remote().equals(Ipv4.ANY) && routed.contains(device.name()));
     }
 
-    /** {@link #usualName}, or the node IP in hexadecimal if another peer would get the same: {@code ol-g_c0000207}. */
+    /** Returns the link's {@link #usualName}, or on a collision a name with the node IP: {@code ol-g_c0000207}. */
     public String name(char carrier, Peer peer) {
         if (shared == null) {
             Set<String> seen = new HashSet<>();
@@ -88,17 +88,19 @@ public final class PeerLinks {
         return usualName('-', peer.name());
     }
 
-    /** Whether traffic uses this link now. */
     private boolean isRouted(String link) {
         return routed.contains(link);
     }
 
-    /** The same for the link with this {@link #name}. Most meshes route by no such link, and then no name is computed. */
+    /**
+     * Returns whether traffic uses the peer's own link of this carrier. Most meshes route through no such link, and
+     * then its {@link #name} is not computed.
+     */
     public boolean isRouted(char carrier, Peer peer) {
         return routesToPeerLinks && isRouted(name(carrier, peer));
     }
 
-    /** The WireGuard peer of this link that the routes to a peer's first subnet lead to, whether they are in use or on standby. */
+    /** Returns the WireGuard peer on this link to which a route to {@code peer} leads, even a standby route. */
     public Optional<Installed> installed(String link, Peer peer) {
         Map<Ip, Installed> onLink = wireGuard().get(link);
         return onLink == null
@@ -142,12 +144,12 @@ public final class PeerLinks {
         return installed(link, peer).filter(found -> !found.route.standby()).isPresent();
     }
 
-    /** The same for any WireGuard link. */
+    /** Returns whether traffic to the peer uses any WireGuard link. */
     public boolean usesWireGuard(Peer peer) {
         return !wireGuard().isEmpty() && wireGuard().keySet().stream().anyMatch(link -> isRouted(link, peer));
     }
 
-    /** The peer that may have this tunnel address. */
+    /** Returns the peer that owns a subnet with this tunnel address. */
     public Optional<NodeName> owner(Ip address) {
         if (owners == null) {
             owners = new HashMap<>();

@@ -41,11 +41,11 @@ public record Plan(
     /**
      * The ways to the subnets of one family of a peer.
      *
-     * @param peer with these subnets only
-     * @param ways the best one first; none if this node lacks the family
+     * @param peer the peer with only its subnets of that family
+     * @param ways the best way first; none if this node lacks the family
      */
     public record Candidates(Peer peer, List<Way> ways) {
-        /** Where the peer's packets may come from. It may send by any of the ways. */
+        /** Returns the underlay addresses that the peer's packets may come from. It may send by any of the ways. */
         public List<Ipv4> endpoints() {
             return switch (ways.size()) {
                 case 0 -> List.of(peer.nodeIp());
@@ -62,7 +62,7 @@ public record Plan(
         }
     }
 
-    /** The plan for these peers. */
+    /** Computes the plan for the peers in the view, by asking each carrier for its way to each peer. */
     public static Plan of(
             Carriers carriers,
             TunnelSettings settings,
@@ -84,8 +84,8 @@ public record Plan(
                 if (!subnets.isEmpty()) {
                     List<Way> ways = carried ? carriers.ways(peer, family, facts, links) : List.of();
                     if (!absent.isEmpty() && absent.contains(peer)) {
-                        // Any router at the node IP would answer a packet without a tunnel.
-                        // The question to an absent neighbour serves as its trial.
+                        // An absent host gets no direct way: any router at its node IP would answer. The liveness probe
+                        // is an absent neighbour's trial, so no dead end is needed.
                         ways = ways.stream()
                                 .filter(way ->
                                         !way.isDirect() && !(way.carrier().isDeadEnd() && proof.isAttached()))
@@ -101,24 +101,24 @@ public record Plan(
         return new Plan(peers, devices, EMPTY.kept, unreachable, Set.of()).over(dump, carriers);
     }
 
-    /** Chooses among the ways whose links are ready; see {@link CarrierChoice}. */
+    /** Returns the hop for each peer and family, as {@link CarrierChoice} chooses it. */
     public List<Hop> hops(Carriers carriers, TunnelSettings settings, PathFacts facts, Dump dump) {
         return new CarrierChoice(carriers, settings, facts, new NeighbourProof(dump, settings))
                 .hops(this, dump, dump.link(settings.tunnel()).map(Link::mtu).orElse(0));
     }
 
-    /** The same ways, with the leftovers of this dump and the guard rules that both need. */
+    /** Returns a copy with the leftovers of this dump, and with guard rules for both the ways and the leftovers. */
     public Plan over(Dump dump, Carriers carriers) {
         Plan plan = new Plan(peers, devices, Leftovers.of(dump), unreachable, Set.of());
         return new Plan(peers, devices, plan.kept, unreachable, carriers.guardRules(plan));
     }
 
-    /** The same, after all other leftover routes are gone. The rules stay: a peer may still send the old way. */
+    /** Returns a copy with only these leftover routes. The guard rules stay: a peer may still send the old way. */
     public Plan keeping(List<Route> routes) {
         return new Plan(peers, devices, new Leftovers(routes, kept.devices, kept.ports), unreachable, guardRules);
     }
 
-    /** The same without the ways to these hosts. */
+    /** Returns a copy without the ways to these hosts. */
     public Plan without(Set<NodeName> hosts) {
         List<Candidates> others =
                 peers.stream().filter(to -> !hosts.contains(to.peer().name())).toList();
@@ -143,7 +143,7 @@ public record Plan(
         return byName.values();
     }
 
-    /** Whether a UDP port is wanted or left over. */
+    /** Returns whether a carrier needs a UDP port, or one of our ports is still open in the kernel. */
     public boolean hasUdpPort() {
         return !kept.ports.isEmpty() || !DevicePlan.ports(devices.keySet()).isEmpty();
     }

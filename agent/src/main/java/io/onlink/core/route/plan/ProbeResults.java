@@ -3,7 +3,7 @@ package io.onlink.core.route.plan;
 import io.onlink.base.inet.Family;
 import io.onlink.core.mesh.NodeName;
 
-/** Whether packets pass to a peer. The defaults know nothing. */
+/** Says whether probes pass to each peer. The default methods answer as if nothing were known. */
 public interface ProbeResults {
     /** The result of probes through the carrier with this {@link Carrier.Format#id}. */
     default Trial trial(NodeName peer, Family family, int carrier) {
@@ -15,7 +15,7 @@ public interface ProbeResults {
         return Trial.UNKNOWN;
     }
 
-    /** Whether only the tunnel leads to this peer, and no answer has come through it since the peer has routes. */
+    /** Returns whether the peer is relayed or behind shared NAT, and has answered no probe since it got routes. */
     default boolean isUntried(NodeName peer) {
         return false;
     }

@@ -7,17 +7,15 @@ import io.onlink.core.mesh.Peer;
 import java.util.Optional;
 
 /**
- * The source addresses of IPv6 trials. firewalld drops an IPv6 packet unless the best route to its source leads through the link on
- * which it has arrived (strict reverse path filtering, RFC 3704 section 2.2). So each carrier has a source of its own, and the
- * receiver routes that address through the carrier's link.
+ * The source addresses of IPv6 trials. firewalld drops an IPv6 packet unless the best route to its source leads through
+ * the link on which it has arrived (strict reverse path filtering, RFC 3704 section 2.2). So each carrier has a source
+ * of its own, and the receiver routes that address through the carrier's link.
  *
- * <p>The addresses are among the highest 128 of the sender's subnet. No link has them.
- *
- * <p>A source is the subnet's highest address, with the carrier's number in the last seven bits. Only a peer with the feature bit 16
- * gets trials from it.
+ * <p>A source is the highest address of the sender's subnet, with the carrier's id in the last seven bits. No link has
+ * these 128 addresses. They are used only with peers that advertise {@link Feature#TRIAL_SOURCES}.
  */
 public final class TrialSource {
-    /** In a smaller subnet, a workload could get one of the addresses. */
+    /** The longest prefix of a subnet with trial sources. In a smaller subnet, a workload could get such an address. */
     private static final int LONGEST_SUBNET = 96;
 
     private static final int RANGE_LENGTH = 121;

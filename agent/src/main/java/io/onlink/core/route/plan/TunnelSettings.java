@@ -38,7 +38,7 @@ public record TunnelSettings(
                 .toList();
     }
 
-    /** The addresses of a tunnel link that carries some families, each a /32 or /128. */
+    /** Returns this node's addresses for a tunnel link that carries these families, each a /32 or /128. */
     List<Link.Address> tunnelAddresses(Set<Family> families) {
         return firstSubnets().stream()
                 .filter(subnet -> families.contains(subnet.family()))

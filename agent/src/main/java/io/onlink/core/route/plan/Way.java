@@ -26,23 +26,23 @@ public record Way(
     /**
      * The peer as a WireGuard link knows it.
      *
-     * @param endpoint empty to leave it as it is
+     * @param endpoint where WireGuard sends the packets; empty to keep the endpoint that the kernel has
      * @param relay the node that forwards the packets
      */
     public record Remote(WireGuardKey key, Optional<UdpEndpoint> endpoint, Optional<NodeName> relay) {}
 
-    /** Through a link that exists without this peer. */
+    /** Returns a way through a link that need not be created for this peer, such as the shared tunnel. */
     public static Way of(Carrier carrier, Ipv4 endpoint, Via via) {
         return new Way(carrier, endpoint, via, Optional.empty(), false, Optional.empty());
     }
 
-    /** Through a link that leads to this peer only. */
+    /** Returns a way through a link that leads to this peer only. */
     public static Way through(Carrier carrier, Device device) {
         return new Way(
                 carrier, device.remote(), Via.peerLink(device.name()), Optional.of(device), false, Optional.empty());
     }
 
-    /** Through a WireGuard link. The link ignores the addresses of the route's {@code encap}; they say whose route it is. */
+    /** Returns a way through a WireGuard link. The route's {@code encap} has no effect, and only names the peer. */
     public static Way through(Carrier carrier, String link, Ipv4 nodeIp, Peer peer, Remote remote) {
         return new Way(
                 carrier,
@@ -53,22 +53,22 @@ public record Way(
                 Optional.of(remote));
     }
 
-    /** The node that forwards its packets. */
+    /** Returns the node that forwards this way's packets; empty if there is no relay, or none is known. */
     public Optional<NodeName> relay() {
         return wireGuard.flatMap(Remote::relay);
     }
 
-    /** Whether it goes through a relay, even if none is known now. */
+    /** Returns whether this way needs a relay, even if none is known yet. */
     public boolean isRelayed() {
         return carrier.isRelayed();
     }
 
-    /** Whether its packets go to a neighbour without a tunnel. */
+    /** Returns whether this way's packets go to a neighbour without a tunnel. */
     public boolean isDirect() {
         return via.form() == Via.Form.GATEWAY;
     }
 
-    /** For people, such as {@code ipip} or {@code relay via c}. */
+    /** Returns the way's name for users, such as {@code ipip} or {@code relay via c}. */
     public String text() {
         return relay().isEmpty() ? name() : name() + " via " + relay().get();
     }
@@ -78,7 +78,7 @@ public record Way(
         return carrier.format().name();
     }
 
-    /** The same with ESP, if it has an outer packet that ESP can protect. */
+    /** Returns a copy that asks for ESP, if the way has outer packets that ESP can protect. */
     Way withEsp() {
         return new Way(carrier, endpoint, via, device, takesEsp(), wireGuard);
     }
@@ -87,7 +87,7 @@ public record Way(
         return wireGuard.isEmpty() && carrier.format().outer().isPresent();
     }
 
-    /** What this host's firewall has to accept. It sees an encrypted packet twice: as ESP, and decrypted. */
+    /** Returns the outer packets that this host's firewall must accept. It sees ESP packets again after decryption. */
     public List<Outer> outers() {
         return Stream.concat(carrier.format().outer().stream(), esp ? Stream.of(Outer.ESP) : Stream.empty())
                 .distinct()
