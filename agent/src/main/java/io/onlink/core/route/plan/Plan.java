@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * How this host reaches its peers. Each pass computes one. Routes, packet guard, IPsec, probes, host checks, status and
+ * How this host reaches its peers. Each pass computes one. Routes, protections, probes, host checks, status and
  * metrics follow from it, and from the {@link Hop}s that are chosen among its ways.
  *
  * @param peers one entry for each peer and family, IPv4 first
