@@ -51,8 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP pages of the agent: all of them on the control socket, health, metrics and targets also on a TCP port if one is set.
- * A second socket has the {@link UserPages}.
+ * Serves the HTTP pages of the agent. The control socket has all pages. A TCP port, if one is set, has health, metrics
+ * and targets. A second socket has the {@link UserPages}.
  *
  * <p>Routes do not depend on these pages, so the agent runs on without them. It tries again until the port is free, and
  * creates the control socket again if its file was deleted.
@@ -75,21 +75,21 @@ public final class ControlApi implements AutoCloseable {
     private volatile Optional<Ipv4> tunnelAddress = Optional.empty();
     private volatile boolean restarting;
 
-    /** What the pages need from the agent itself. Any thread. */
+    /** What the pages need from the running agent. Any thread may call these methods. */
     public interface Agent {
         NodeStatus.Self self();
 
-        /** Asks it to leave the mesh; completes when it has left. */
+        /** Asks the agent to leave the mesh. The result completes when the agent has left. */
         CompletionStage<Response> requestLeave();
 
         /** Ends this run and starts the next one, which reads settings, keys and grant again. */
         void reload();
 
-        /** Asks it for another subnet. */
+        /** Asks the agent to choose another subnet. */
         CompletionStage<Response> requestRenumber(NodeStatus status);
     }
 
-    /** Opens nothing yet. */
+    /** Builds the pages. No socket or port is opened before {@link #open}. */
     public ControlApi(
             Config config,
             Agent agent,
@@ -174,7 +174,7 @@ public final class ControlApi implements AutoCloseable {
         return new Endpoint("GET", path, false, () -> render.apply(status()));
     }
 
-    /** The number of the terminal's columns follows the path. */
+    /** Returns a page that fits a terminal. The request appends the terminal's number of columns to {@code path}. */
     private static Endpoint fitted(String path, IntFunction<String> render) {
         return Endpoint.below(
                 path,
@@ -190,7 +190,7 @@ public final class ControlApi implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** A page for all peers, and the same page for one peer. */
+    /** Returns two endpoints: {@code path} shows all peers, and {@code path/to/NAME} shows one peer. */
     private List<Endpoint> paths(String path, Function<NodeStatus, Response> render) {
         return List.of(page(path, render), Endpoint.below(path + "/to/", name -> {
             NodeStatus status = status();
@@ -198,7 +198,7 @@ public final class ControlApi implements AutoCloseable {
         }));
     }
 
-    /** As {@code onlink status} shows it. Any thread. */
+    /** Returns the status that {@code onlink status} shows. Any thread may call it. */
     public NodeStatus status() {
         return status(true);
     }
@@ -218,7 +218,7 @@ public final class ControlApi implements AutoCloseable {
         return status.build();
     }
 
-    /** 503 means that a restart of the agent helps. */
+    /** Answers {@code /livez}. The status is 503 if the agent hangs, so that a restart would help. */
     Response live() {
         List<Problem> hangs = watchdog.problems();
         return hangs.isEmpty()
@@ -241,12 +241,12 @@ public final class ControlApi implements AutoCloseable {
                 .orElse(Response.text(200, "ready"));
     }
 
-    /** As {@code /readyz?strict} answers. Any thread. */
+    /** Returns whether {@code /readyz?strict} would answer 200. Any thread may call it. */
     public boolean isReady() {
         return strictlyReady().status() == 200;
     }
 
-    /** The run that is ending must not answer for the next one. */
+    /** Returns how far the start has come. A restarting run reports WORKING, so it does not answer for the next run. */
     private Progress progress(NodeStatus status) {
         Optional<Boolean> forwards =
                 subsystems.find(HostChecks.class).map(HostChecks::forwards).orElse(Optional.of(true));
@@ -258,7 +258,7 @@ public final class ControlApi implements AutoCloseable {
                         forwards);
     }
 
-    /** The status is 409 if this host is out of the mesh, and 503 if it is too early to say. */
+    /** Answers whether this host hears a member: 409 if it is out of the mesh, and 503 if it is too early to say. */
     private Response connected(NodeStatus status) {
         Optional<SeedReport> seeds = subsystems.find(SeedReport.class);
         if (status.problems().stream().anyMatch(problem -> problem.code() == Code.PUBLIC_IP)) {
@@ -275,7 +275,7 @@ public final class ControlApi implements AutoCloseable {
         return subsystems.find(Workloads.class).flatMap(Workloads::page);
     }
 
-    /** Returns the traffic with each peer that the packet guard counts, with that of the fast path. */
+    /** Returns the traffic with each peer: the counts of the packet guard plus those of the fast path. */
     private Map<Ipv4, GuardCounts.Traffic> traffic() {
         Map<Ipv4, GuardCounts.Traffic> all = new HashMap<>(
                 subsystems.find(PacketGuard.class).map(PacketGuard::traffic).orElse(Map.of()));
@@ -307,14 +307,17 @@ public final class ControlApi implements AutoCloseable {
                 .orElse(Map.of());
     }
 
-    /** A line with {@link Roster#witnesses}, then the state directory. */
+    /** Answers {@code /v1/invite} with two lines: the {@link Roster#witnesses}, and the state directory. */
     private Response invite() {
         List<String> witnesses =
                 subsystems.find(Roster.class).map(Roster::witnesses).orElse(List.of());
         return Response.lines(200, String.join(" ", witnesses) + "\n" + config.stateDir());
     }
 
-    /** The settings file in the first line. Then key, origin and value of each setting that is set, separated by tabs. */
+    /**
+     * Answers {@code /v1/settings}. The first line names the settings file. Each further line has the key, origin and
+     * value of a setting that is set, separated by tabs.
+     */
     private Response settings() {
         String file = config.text(Setting.CONFIG);
         return Response.lines(
@@ -337,7 +340,7 @@ public final class ControlApi implements AutoCloseable {
         check();
     }
 
-    /** The tunnel has this address now. Behind shared NAT, other members can fetch the metrics only there. */
+    /** Listens on the tunnel address too if this host is behind shared NAT, where members reach metrics only there. */
     public void tunnelIsUp(Ipv4 address) {
         if (config.sharedNat()) {
             tunnelAddress = Optional.of(address);

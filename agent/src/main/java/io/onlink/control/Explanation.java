@@ -34,7 +34,7 @@ record Explanation(
         Optional<String> linkTo(Ip address) throws KernelException;
     }
 
-    /** Asks the kernel of this host. The agent's own connection belongs to the loop. */
+    /** Returns a lookup that opens its own netlink connection, because the agent's connection belongs to the loop. */
     static Lookup kernel(String tunnel) {
         return address -> {
             try (LinuxKernel kernel = LinuxKernel.open(tunnel)) {
@@ -94,7 +94,7 @@ record Explanation(
         return prefixes.stream().anyMatch(prefix -> prefix.contains(address));
     }
 
-    /** What on this host blocks traffic, as in {@code onlink status}. */
+    /** Adds the problems of this host that block traffic, as {@code onlink status} shows them, to the facts. */
     private void addHostProblems(Map<String, Object> facts) {
         List<String> problems = status.problems().stream()
                 .filter(one -> one.code().isObstacle())
@@ -132,7 +132,7 @@ record Explanation(
             facts.put("reason", problem);
             return;
         }
-        // The gateway in a route to a host behind NAT is no address of that host.
+        // The text omits the gateway of a route to a host behind NAT, because it is no address of that host.
         boolean whole = json || !peer.peer().hostAddress().behindNat();
         facts.put("route", subnet + (whole ? " " + route.words() : " dev " + route.link()));
         facts.put("carrier", route.carrier());
@@ -145,7 +145,7 @@ record Explanation(
                 .forEach(path -> facts.put("path", path.text()));
     }
 
-    /** Why packets to an address do not take the carrier's link; empty if they do. */
+    /** Returns why packets to the address do not leave through the carrier's link, or "" if they do. */
     private String detour(Ip address, String carrierLink) {
         try {
             String link = lookup.linkTo(address).orElse("");

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 public record AccessPage(Config config, NodeStatus status) {
     private static final Pattern QUESTION = Pattern.compile("(?:\\[(.+)]|([^:]+)):([^: ]+) (\\S+)");
 
-    /** {@code question} has the two words of the command with a space between them, URL-encoded. */
+    /** Renders the page. {@code question} is {@code ADDRESS:PORT NAME}, URL-encoded. */
     Response response(String question, boolean json) {
         try {
             Map<String, Object> facts = facts(flow(URLDecoder.decode(question, StandardCharsets.UTF_8)));
@@ -55,7 +55,10 @@ public record AccessPage(Config config, NodeStatus status) {
                 .orElseThrow(() -> new IllegalArgumentException("the sender has no address of that IP version"));
     }
 
-    /** A peer sends from its tunnel address. This host's name means the address that {@code onlink ip} prints. */
+    /**
+     * Resolves an address or a host's name. A peer's name means its tunnel addresses, from which it sends. This host's
+     * name means the address that {@code onlink ip} prints.
+     */
     private List<Ip> addresses(String word) {
         if (Ip.isMeant(word)) {
             return List.of(Ip.parse(word));

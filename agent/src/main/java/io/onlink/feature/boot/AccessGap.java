@@ -25,7 +25,10 @@ public final class AccessGap implements Subsystem {
 
     private AccessGap() {}
 
-    /** Logs a warning if there was a gap. Call it before this run writes the rules or stores its {@link BootSettings}. */
+    /**
+     * Logs a warning and returns the subsystem if the enforced access rules of the last run are missing from the
+     * kernel. Call it before this run writes the rules or stores its {@link BootSettings}.
+     */
     public static Optional<AccessGap> find(Config config) throws KernelException {
         boolean expected = config.access() == Config.AccessMode.ENFORCE
                 && Files.exists(StateFile.ACCESS.in(config.stateDir()))
@@ -37,7 +40,7 @@ public final class AccessGap implements Subsystem {
         return Optional.of(new AccessGap());
     }
 
-    /** A Kubernetes node boots without rules. It needs none until an agent gives the bridge an address. */
+    /** Returns whether the bridge has an address. Until then, a Kubernetes node needs no access rules. */
     private static boolean routesToPods(Config config) throws KernelException {
         try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
             return config.bridge()

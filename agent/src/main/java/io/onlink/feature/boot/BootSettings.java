@@ -17,14 +17,20 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Chooses the settings for a boot. The agent does not start with wrong settings, but Docker starts its containers anyway. */
+/**
+ * Chooses the settings with which a boot prepares the bridge and the access rules. A mistake in the settings stops the
+ * agent, but Docker starts its containers anyway, so the boot falls back on settings that the last run has stored.
+ */
 public final class BootSettings {
     /** A boot writes access rules while these files exist. */
     public static final List<StateFile> FILES = List.of(StateFile.ACCESS, StateFile.ACCESS_NFT);
 
     private BootSettings() {}
 
-    /** Stores which addresses the agent's access rules protect. Without {@code access: enforce}, it forgets them. */
+    /**
+     * Stores, for the next boot, which addresses the access rules protect. Without {@code access: enforce}, it deletes
+     * the stored files.
+     */
     public static void keep(Config config, List<Prefix> subnets, StateDirectory state) {
         if (config.access() != Config.AccessMode.ENFORCE) {
             FILES.forEach(state::delete);
@@ -41,9 +47,10 @@ public final class BootSettings {
     }
 
     /**
-     * Reads the settings. If they have a mistake, and the last agent enforced access rules, the stored ones replace them. Those allow nothing.
+     * Reads the settings. If they have a mistake, and the last run enforced access rules, it returns the settings that
+     * {@link #keep} has stored. The stored settings have no {@code allow} rule.
      *
-     * @param flags only they can name another state directory than that of the service
+     * @param flags the command's flags; only a flag can name another state directory than the service's
      * @param warning gets a text for the user if the stored settings apply
      * @throws ConfigException if a flag is unknown, or if nothing is stored and {@link ConfigReader#atBoot} fails
      */
@@ -55,7 +62,7 @@ public final class BootSettings {
             Path state = new ConfigReader()
                     .locationWithoutFile(EnumSet.allOf(Setting.class), flags, Map.of())
                     .stateDir();
-            // DHCP may name the host later.
+            // An invalid node name alone is no mistake, because DHCP may name the host later in the boot.
             boolean onlyName =
                     mistake.problems().stream().allMatch(one -> one.setting().equals(Setting.NODE_NAME.key()));
             List<String> stored = ListFile.access(StateDirectory.of(state)).last();

@@ -13,7 +13,7 @@ public final class EarlyAccess {
     private EarlyAccess() {}
 
     /**
-     * Does nothing without {@code access: enforce}, or if this host has routes to peers already.
+     * Writes the access rules, if {@code access: enforce} is set and this host has no routes to peers yet.
      *
      * @throws ExitException if the kernel refuses the rules
      */
@@ -30,7 +30,7 @@ public final class EarlyAccess {
         }
     }
 
-    /** Writes missing rules for an agent that has no subnet yet. Returns whether it did. */
+    /** Writes missing access rules while the agent has no subnet yet. Returns whether it wrote them. */
     public static boolean restore(Config config) throws KernelException {
         boolean missing = config.access() == Config.AccessMode.ENFORCE && !AccessTable.denies();
         if (missing) {
@@ -39,7 +39,7 @@ public final class EarlyAccess {
         return missing;
     }
 
-    /** The host may get its name later in the boot. */
+    /** Builds the policy without the node name, because the host may get its name later in the boot. */
     private static AccessPolicy policy(Config config) {
         return new AccessPolicy(
                 config,

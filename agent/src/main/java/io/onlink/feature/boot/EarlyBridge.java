@@ -17,8 +17,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * This class creates the configured Linux bridge at boot, so that containers and virtual machines can attach to it.
- * {@link EarlyWorkloads} or the agent adds the bridge's IP address later.
+ * Creates the configured Linux bridge at boot, so that containers and virtual machines can attach to it. {@link
+ * EarlyWorkloads} or the agent adds the bridge's IP address later.
  */
 public final class EarlyBridge {
     private EarlyBridge() {}

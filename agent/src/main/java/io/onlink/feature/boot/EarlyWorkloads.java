@@ -39,12 +39,13 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Gives the workloads their way to the outside at boot: their gateway, masquerading, and the table that protects the name server.
- * Containers start whether or not the agent does, and most of their traffic does not use the mesh.
+ * Restores at boot what workloads need to reach the outside: their gateway address, masquerading, and the nftables
+ * table that protects the name server. Containers start even if the agent does not, and most of their traffic does not
+ * use the mesh.
  *
- * <p>It uses what the last agent has stored, because the settings file may have a mistake. The next agent corrects any difference.
+ * <p>The values come from the last run, because the settings file may have a mistake. The next run corrects them.
  *
- * @param config has the subnets of the last run
+ * @param config the stored settings, with the subnets of the last run
  */
 public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     private static final List<Setting> STORED = List.of(
@@ -53,10 +54,13 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     private static final String INSIDE = "containers ";
     private static final String OUTSIDE = "machines ";
 
-    /** A Docker that starts at boot turns forwarding on itself, and only then gives the chain FORWARD the policy DROP. */
+    /**
+     * This file exists if Docker starts at boot. Forwarding is then left to Docker, which gives the chain FORWARD the
+     * policy DROP only if it turns forwarding on itself.
+     */
     private static final Path DOCKER = Path.of("/etc/systemd/system/multi-user.target.wants/docker.service");
 
-    /** The subsystem that stores the state again whenever the links change. */
+    /** Returns the subsystem that stores the values for the next boot whenever a link or its addresses change. */
     public static Subsystem keeper(Config config, List<Prefix> subnets, StateDirectory state) {
         ListFile<String> file = ListFile.workloads(state);
         boolean needed = !config.kubernetes() && (config.masquerade() || config.dns());
@@ -88,9 +92,10 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     }
 
     /**
-     * The content of the file. It is empty while another link has the subnet, because the gateway's address may be a router's.
+     * Returns the lines of the state file for the next boot. There are none while another link uses this host's subnet,
+     * because the workloads' gateway address may then belong to a router.
      *
-     * @param earlier the last content. A bridge loses its containers before a shutdown, and has to stay in the file
+     * @param earlier the file's last lines. Their bridges stay listed, although a shutdown removes the containers first
      */
     public static List<String> lines(Config config, List<Prefix> subnets, Dump dump, List<String> earlier)
             throws KernelException {
@@ -111,7 +116,7 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
         return lines;
     }
 
-    /** Empty if nothing is stored. */
+    /** Reads what the last run has stored in this state directory. The result is empty if nothing is stored. */
     public static Optional<EarlyWorkloads> read(Path state) throws ConfigException {
         List<String> lines = ListFile.workloads(StateDirectory.of(state)).last();
         if (lines.isEmpty()) {
@@ -130,7 +135,10 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                 .toList();
     }
 
-    /** The stored facts count only for the bridges that do not exist yet, because the host's network may have changed with this boot. */
+    /**
+     * Returns which bridges belong to containers. The stored lists count only for bridges that do not exist yet,
+     * because the host's network may have changed with this boot.
+     */
     private ContainerBridges bridgesAt(Dump dump) throws KernelException {
         ContainerBridges seen =
                 BridgePort.containerBridges(dump.links(), config.bridge().orElse(""), dump.gateways(), bridges.names());
@@ -143,7 +151,7 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     }
 
     /**
-     * Does nothing if an agent has run since the boot.
+     * Restores the rules, the gateway address and forwarding, unless an agent has run since the boot.
      *
      * @throws ExitException if the kernel refuses a change
      */
@@ -180,7 +188,7 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     }
 
     /**
-     * Lets the tables trust the bridges of containers that exist now. A running agent does that itself.
+     * Makes Onlink's nftables rules trust the present bridges of containers. A running agent does so itself.
      *
      * @throws ExitException if the kernel refuses the change
      */

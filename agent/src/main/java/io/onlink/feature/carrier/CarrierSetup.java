@@ -17,13 +17,12 @@ import io.onlink.linux.model.Neighbours;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.util.Optional;
 
-/** The set-up finds the carriers that this host can use. It changes the kernel only through {@code kernel}. */
+/** Finds the carriers that this host can use. It changes the kernel only through {@code kernel}. */
 public record CarrierSetup(Config config, Kernel kernel, LinuxKernel linux) {
     /**
-     * Returns the carriers that the configuration selects. A carrier is a way to send packets to peers, such as plain
-     * IPIP or WireGuard.
+     * Returns the carriers that the settings select.
      *
-     * @param guarded true if the agent's packet filter is off, or can also check carriers other than plain IPIP
+     * @param guarded true if the packet guard is off, or can also check carriers other than plain IPIP
      * @throws ExitException if this host cannot provide the selected carriers
      */
     public Carriers carriers(TunnelSettings links, boolean guarded, WireGuardKeyPair keys, Neighbours neighbours)
@@ -56,8 +55,7 @@ public record CarrierSetup(Config config, Kernel kernel, LinuxKernel linux) {
             throw ExitException.config(
                     "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
-        // Here the agent filters packets with tc, which can check only plain IPIP. Links of other tunnel types that an
-        // earlier run of the agent has left are therefore deleted.
+        // The guard uses tc, which can check only plain IPIP. So an earlier run's links of other types are deleted.
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {
             throw ExitException.of(failure.errno(), failure.toString());
         }
@@ -65,8 +63,8 @@ public record CarrierSetup(Config config, Kernel kernel, LinuxKernel linux) {
     }
 
     /**
-     * Returns whether only the missing kernel module fou keeps this host from tunnelling over UDP as a fallback.
-     * {@code guarded} is true if the agent's packet filter is off or can check UDP tunnels.
+     * Returns whether only the missing kernel module fou keeps this host from tunnelling over UDP as a fallback. {@code
+     * guarded} is true if the packet guard is off or can check UDP tunnels.
      */
     public boolean waitsForUdp(boolean guarded) {
         return guarded && Selection.usesModule(config, "fou") && !linux.hasUdpPorts();

@@ -22,14 +22,14 @@ import java.util.Optional;
 public final class Coexistence {
     private Coexistence() {}
 
-    /** Why {@code init}, {@code join} and {@code set} refuse these settings, and the way out; empty if they do not. */
+    /** Returns why {@code init}, {@code join} and {@code set} must refuse these settings, with advice, or empty. */
     public static Optional<String> objection(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
         return problems(config, dump, kernel).stream().findFirst().map(Problem::text);
     }
 
     /**
-     * All objections to these settings. Those that a user may have accepted, or that do no harm yet, are notes for
-     * {@code onlink doctor}.
+     * Returns all conflicts of these settings with other uses of this host. A conflict that the user may have accepted,
+     * or that does no harm yet, is only a note for {@code onlink doctor}.
      */
     public static List<Problem> problems(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
         List<Problem> problems = new ArrayList<>();
@@ -51,8 +51,9 @@ public final class Coexistence {
     }
 
     /**
-     * Why the first agent on this host must not start, and the way out. Empty if an agent has run here, or if the settings ask for the guard.
-     * Also empty in Kubernetes, where the links of the former network plugin stay until the node boots.
+     * Returns why the first agent on this host must not start: it would drop another program's IPIP packets. The result
+     * is empty if an agent has run here, or if the settings ask for the guard. It is also empty in Kubernetes, where
+     * the links of the former network plugin stay until the node boots.
      */
     public static Optional<String> firstStart(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
         boolean wanted = config.isSet(Setting.GUARD) && config.guard() != Config.PacketGuard.OFF;
@@ -85,7 +86,7 @@ public final class Coexistence {
                         + beside);
     }
 
-    /** If the guard of an earlier agent is in place, a new one changes nothing for others. */
+    /** Returns whether an earlier run's packet guard is installed. A new guard then cuts off no other program. */
     private static boolean isGuarded(Config config) {
         try {
             return GuardBackend.isInstalled(config.tunnel());
@@ -95,8 +96,8 @@ public final class Coexistence {
     }
 
     /**
-     * Something of another program that receives IPIP packets, such as Calico or a real server of IPVS; empty if there is nothing.
-     * An address in this host's own subnet does not count, even if a person has added it.
+     * Describes a link, address or route by which another program receives IPIP packets, if there is one. Examples are
+     * Calico and a real server of IPVS. An address in this host's own subnet does not count, even if a user added it.
      */
     public static Optional<String> ipipUser(Config config, Dump dump, Links links) throws KernelException {
         String tunnel = config.tunnel();

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * This class tells the user the next step while Onlink takes over a running IPIP mesh; see docs/takeover.md. An "old
- * route" is a route that another program has installed through the tunnel into the mesh's address range. The agent
- * never changes such routes. Only one thread at a time may use this class.
+ * Tells the user the next step while Onlink takes over a running IPIP mesh; see docs/takeover.md. An "old route" is a
+ * route that another program has installed through the tunnel into the overlay. The agent never changes such routes.
+ * Only one thread at a time may use this class.
  */
 public final class OldRoutes {
     private final Config config;
@@ -29,9 +29,8 @@ public final class OldRoutes {
     private final FactsFile facts;
 
     /**
-     * This flag says whether the next call of {@link #check} reads all routes through the tunnel. Reading them is
-     * costly, so it is repeated only while Onlink is taking over an existing IPIP mesh, or when the agent's own routes
-     * have changed.
+     * Whether the next call of {@link #check} reads all routes through the tunnel. That is costly, so it is repeated
+     * only during the takeover of an existing IPIP mesh, or when the agent's own routes have changed.
      */
     private boolean watching = true;
 
@@ -43,10 +42,7 @@ public final class OldRoutes {
         this.facts = facts;
     }
 
-    /**
-     * Returns a note or error for the user about the tunnel routes that other programs installed before Onlink.
-     * {@code pass} is the result of the agent's latest update of its own routes.
-     */
+    /** Returns a note or error about the routes that other programs have installed through the tunnel, if any. */
     public Optional<Problem> check(ReconcileResult pass) throws KernelException {
         watching |= !pass.hops().equals(hops);
         hops = pass.hops();

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** Tells the operator who is the gateway of each LAN, and why one gets no route. */
+/** Tells the operator which host is the gateway of each LAN, and why a LAN gets no route on this host. */
 public final class LanReport implements Subsystem {
     private final Config config;
     private final ProblemLog problems;
@@ -47,7 +47,10 @@ public final class LanReport implements Subsystem {
                 .toList());
     }
 
-    /** A health check may have taken the address away, so that another host serves it. */
+    /**
+     * Reports that this host has no address in a LAN that it should offer. That is only a note if another host offers
+     * the LAN, because a health check may have moved the address there.
+     */
     private Problem detached(Prefix lan) {
         String text = "this host does not offer " + lan + " now, because no working link has an address there";
         return lans.stream()
@@ -100,7 +103,7 @@ public final class LanReport implements Subsystem {
         problems.current().forEach(to::problem);
     }
 
-    /** Leaves each LAN to its other gateways, unless none of them works. */
+    /** Withdraws this host's offer of each LAN that has another working gateway, because the host shuts down. */
     @Override
     public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
         Set<NodeName> unfit = new HashSet<>(late);

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
  */
 public final class Lans {
     private final LocalConstraints here;
-    /** The nodes that offer each LAN, the oldest first. */
+    /** The nodes that offer each LAN, ordered by seniority. The first node is the gateway. */
     private final Map<Prefix, List<NodeName>> offers = new LinkedHashMap<>();
 
     private final List<Lan> lans = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class Lans {
         this.here = here;
     }
 
-    /** Returns the rule of a host that routes to the LANs inside these ranges. */
+    /** Returns the policy that adds routes to LANs to a peer view. It accepts only LANs inside these ranges. */
     public static ClaimPolicy.Networks accepting(List<Prefix> ranges) {
         return new Rule(List.copyOf(ranges));
     }
@@ -53,7 +53,10 @@ public final class Lans {
         }
     }
 
-    /** A silent gateway keeps its rank, because it forwards without its agent, and a change would end connections. */
+    /**
+     * Returns the view with the LANs and their routes added. A silent gateway stays the gateway, because it forwards
+     * without its agent, and a change would end connections.
+     */
     private static PeerView add(
             PeerView view,
             LocalConstraints here,

@@ -15,35 +15,36 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Notices that members see this host at another public address than the one that it advertises. Members send their gossip to the
- * advertised address. So they are asked, as in {@link NatProbe}, only while none arrives from outside this host's private network. Of the driver's thread.
+ * Notices that members see this host at another public address than it advertises. Members send their gossip to the
+ * advertised address, so gossip from outside this host's private network confirms that address. While none arrives, the
+ * check asks members where they see this host, as {@link NatProbe} does. Only the gossip thread uses this class.
  *
- * <p>A host that advertises a private address hides it while it asks. Gossip from public addresses then passes any NAT, so it does not
- * confirm the private address.
+ * <p>A host that advertises a private address hides it while it asks. Gossip from public addresses then passes any NAT,
+ * so it does not confirm the private address.
  */
 public final class AddressCheck {
     private static final Duration FIRST = Duration.ofSeconds(2);
     private static final Duration PERIOD = Duration.ofSeconds(5);
 
-    /** Longer than a member keeps an idle connection to the former address. */
+    /** The longest pause between failed checks. Members close idle connections to the former address sooner. */
     private static final Duration LONGEST_RETRY = Duration.ofSeconds(20);
 
-    /** A host may hear only those of its private network, and be healthy. */
+    /** The pause after members have confirmed the address. A healthy host may hear only its own private network. */
     private static final Duration AFTER_AGREEMENT = Duration.ofMinutes(1);
 
     private static final int MAX_ANSWERS = 64;
 
     /**
-     * Another address than the advertised one.
+     * A member sees this host at {@code address}, which differs from the advertised address.
      *
-     * @param member one that sees this host there
-     * @param reached whether that member has connected to the gossip port there
+     * @param member the address of that member
+     * @param reached whether that member has connected to this host's gossip port at {@code address}
      */
     public record Finding(Ipv4 address, Ipv4 member, boolean reached) {}
 
-    /** The rest of gossip. */
+    /** What the check needs from gossip: the members, the sockets and a timer. */
     interface Mesh {
-        /** Some members at public addresses. */
+        /** Returns a few members with public addresses, which the check can ask where they see this host. */
         List<Contact> witnesses();
 
         boolean isAlone();
@@ -53,7 +54,7 @@ public final class AddressCheck {
 
         void ask(Contact member);
 
-        /** See {@code Sessions.hideSender}. */
+        /** Sets whether handshakes leave out this host's address, so that members answer through an unknown NAT. */
         void hideSender(boolean hide);
 
         void closeHidden();
@@ -80,10 +81,10 @@ public final class AddressCheck {
         mesh.after(FIRST, this::check);
     }
 
-    /** A message of the membership protocol has come straight from this address. */
+    /** Notes that a SWIM message has arrived directly from this address. */
     void heard(Ipv4 member) {
         if (asking && site.nat().isEmpty() && member.isPublic()) {
-            // This host hides its address only for the question, and only then do members answer through a NAT.
+            // The message proves nothing: members answer through a NAT only while this host hides its address.
             return;
         }
         if (site.network().isEmpty() || member.isPublic()) {
@@ -93,7 +94,7 @@ public final class AddressCheck {
         }
     }
 
-    /** A member of this host's private network proves nothing: it may have a connection to the private address. */
+    /** Records an answer, unless its sender is in this host's private network and may use the private address. */
     void answer(Sighting sighting) {
         if (answers.size() < MAX_ANSWERS
                 && (site.network().isEmpty() || !site.network().equals(sighting.network()))) {
@@ -106,7 +107,7 @@ public final class AddressCheck {
     }
 
     private void check() {
-        // A member without a public address of its own, as behind a NAT gateway, asks only once.
+        // A host that advertises no public address, as behind a NAT gateway, stops asking after the first answer.
         boolean settled = isReached() || (answered && site.nat().isEmpty() && !mesh.isAlone());
         List<Contact> members = settled ? List.of() : mesh.witnesses();
         heard = false;
@@ -144,8 +145,8 @@ public final class AddressCheck {
             agree(heard || mesh.isAlone() ? PERIOD : AFTER_AGREEMENT);
             return;
         }
-        // These members cannot answer at the advertised address. If they went on hearing this host, they would take no
-        // detour.
+        // The asked members cannot answer at the advertised address. Their sessions are closed, because they would take
+        // no detour while they still hear this host.
         mesh.closeHidden();
         result.accept(seen.stream()
                 .filter(one -> one.address().isPublic())

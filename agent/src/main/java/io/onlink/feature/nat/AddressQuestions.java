@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Agents ask each other from which address their packets come. This class does both parts for one run of gossip. */
+/** Asks other agents from which address this host's packets come, and answers the same question for them. */
 public final class AddressQuestions implements GossipSockets.Observer {
     private final GossipSockets sockets;
     private final Adviser adviser;
@@ -21,7 +21,7 @@ public final class AddressQuestions implements GossipSockets.Observer {
     public interface Adviser {
         Adviser NONE = (asker, placeholder) -> Optional.empty();
 
-        /** Takes the source of the question, and the placeholder of that host. An empty result sends no answer. */
+        /** Returns the advice for the host at {@code asker} that proposes this placeholder. Empty sends no answer. */
         Optional<NatAdvice> advise(Ipv4 asker, Ipv4 placeholder);
     }
 

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param taken whether another host has the new host's placeholder
  * @param usesWireGuard whether the member has its WireGuard port open
  * @param neighbours private addresses of hosts behind shared NAT, at most {@value #MAX_NEIGHBOURS}. One may be on the new host's LAN
- * @param obstacle for people: why no host behind shared NAT can join; empty if one can
+ * @param obstacle a text for the user that says why no host behind shared NAT can join; empty if one can
  */
 public record NatAdvice(boolean taken, boolean usesWireGuard, List<Contact> neighbours, String obstacle) {
     public static final int MAX_NEIGHBOURS = 16;
@@ -38,7 +38,7 @@ public record NatAdvice(boolean taken, boolean usesWireGuard, List<Contact> neig
         return out.put(text, 0, length).array();
     }
 
-    /** Empty if it is malformed. Leaves out neighbours without a private address. */
+    /** Decodes an advice, or returns empty if it is malformed. Leaves out neighbours without a private address. */
     public static Optional<NatAdvice> decode(byte[] bytes) {
         if (bytes.length < 2
                 || bytes[1] < 0

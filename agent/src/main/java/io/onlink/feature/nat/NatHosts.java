@@ -49,7 +49,7 @@ public final class NatHosts implements Subsystem {
         this.problems = new ProblemLog(history);
     }
 
-    /** Sends test packets to a new host, and returns the advice for it. Empty until this host knows the mesh. */
+    /** Sends test packets to a new host, and returns its advice. Returns empty until this host knows the mesh. */
     public Optional<NatAdvice> advise(Ipv4 asker, Ipv4 placeholder) {
         if (!complete) {
             return Optional.empty();
@@ -86,7 +86,11 @@ public final class NatHosts implements Subsystem {
         return Stream.concat(Stream.of(self), peers.stream());
     }
 
-    /** One host of each private network may be a neighbour. Those with the same public address go first; a gateway can have several. */
+    /**
+     * Builds the advice for a new host. It lists one host of each private network as a possible neighbour. Hosts with
+     * the asker's public address come first, but the others count too, because a NAT gateway can have several
+     * addresses.
+     */
     private NatAdvice advice(Ipv4 asker, Ipv4 placeholder) {
         Set<String> networks = new HashSet<>(Set.of(""));
         List<Contact> neighbours = gossip.alive().stream()
@@ -110,7 +114,7 @@ public final class NatHosts implements Subsystem {
                 obstacle(all().toList()));
     }
 
-    /** Why no host behind shared NAT can join these hosts; empty if one can. */
+    /** Returns why no host behind shared NAT can join a mesh of these hosts, or "" if one can. */
     static String obstacle(List<Advertisement> hosts) {
         List<String> old = hosts.stream()
                 .filter(host -> tooOld(host).isPresent())
@@ -128,7 +132,10 @@ public final class NatHosts implements Subsystem {
                 : "no public member has WireGuard and relays on. One needs the module wireguard, a relay-limit above 0, and 'onlink set wireguard=auto relay=auto'";
     }
 
-    /** An agent that does not know placeholders uses them as addresses. It is safe only if it encrypts all packets, and useful only with relays. */
+    /**
+     * Returns an error if the host's agent is too old for shared NAT. An agent that does not know placeholders uses
+     * them as addresses. That is safe only if it encrypts all packets, and useful only with relays.
+     */
     private static Optional<Problem> tooOld(Advertisement host) {
         Set<Feature> features = host.features();
         boolean safe = features.contains(Feature.ENCRYPT_REQUIRED);

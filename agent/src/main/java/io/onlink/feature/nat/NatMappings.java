@@ -25,25 +25,26 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Where gossip goes if a host is behind shared NAT. Such a host keeps a mapping in its NAT for each public member, and those members
- * answer where its packets come from. Other pairs have no direct path, and need a public member as the helper of a detour.
+ * Decides where gossip packets go if a host is behind shared NAT. Such a host keeps a mapping in its NAT open for each
+ * public member, and those members answer to the source of its packets. Other pairs have no direct path, and need a
+ * public member as the helper of a detour.
  *
- * <p>Of the driver's thread, except {@link #source}.
+ * <p>A pair without a direct path sends every frame through one public member, and a repeated frame through up to
+ * three. The usual search for a helper would begin too late, so living hosts would be declared dead. A member with only
+ * a private address is tried directly first, because a VPN may lead there.
  *
- * <p>A pair without a direct path sends every frame through one public member, and a repeated frame through up to three. The usual
- * search for a helper would begin too late, so living hosts would be declared dead. A member with only a private address is tried
- * directly first, because a VPN may lead there.
+ * <p>Only the gossip thread uses this class, but any thread may call {@link #source}.
  */
 public final class NatMappings implements Addressing {
-    /** Between two rounds of keepalives, in nanoseconds. */
+    /** The time between two rounds of keepalives, in nanoseconds. */
     private static final long ROUND = TimeUnit.SECONDS.toNanos(1);
 
-    /** The maximum number of keepalives in a round, and of members that get them. So each mapping is used every 16 s at least. */
+    /** The most keepalives in one round. With {@link #MAX_KEPT} members, each mapping is still used every 16 s. */
     private static final int PER_ROUND = 8;
 
     private static final int MAX_KEPT = 128;
 
-    /** Many routers forget an unused mapping after 30 s. */
+    /** A packet's source stays valid for this many nanoseconds. Many routers forget an unused mapping after 30 s. */
     private static final long LIFETIME = TimeUnit.SECONDS.toNanos(25);
 
     private record Source(Contact from, long at) {}
@@ -53,22 +54,22 @@ public final class NatMappings implements Addressing {
     private final LongFunction<Optional<Advertisement>> runs;
     private final LongSupplier clock;
 
-    /** By boot id, the oldest first. */
+    /** The source of each run's latest packet, by boot id. The oldest entry is first. */
     private final Map<Long, Source> sources = new LinkedHashMap<>();
 
-    /** The runs among them that are answered there. A run that was declared dead has no advertisement that says so. */
+    /** The boot ids of the runs that are answered at their NAT's address. The set outlasts their advertisements. */
     private final Set<Long> translated = new HashSet<>();
 
-    /** Also those of members that have died. At most the 65,536 addresses of the range. */
+    /** The {@link Placeholder}s of all members, also of dead ones. Their range limits the set to 65,536 addresses. */
     private final Set<Ipv4> placeholders = new HashSet<>();
 
-    /** The members that get keepalives. All hosts choose the same ones. */
+    /** The members to which a host behind shared NAT sends keepalives. All hosts choose the same members. */
     private List<Advertisement> kept = List.of();
 
     private int turn;
     private Consumer<Advertisement> keepAlive = member -> {};
 
-    /** {@code runs} gives the localized advertisement of the present member with a boot id. */
+    /** {@code runs} finds a present member's advertisement by boot id, as {@code Site.localize} returns it. */
     public NatMappings(Advertisement self, LongFunction<Optional<Advertisement>> runs, LongSupplier clock) {
         this.self = self;
         this.near = new PrivateAddresses(self.attachment().site());
@@ -106,7 +107,7 @@ public final class NatMappings implements Addressing {
 
     @Override
     public Advertisement learn(Advertisement advert) {
-        // Version 0.3.0 stores its peers without the feature.
+        // Version 0.3.0 stores its peers without the flag for shared NAT, so the node key identifies a placeholder too.
         if (advert.isBehindSharedNat()
                 || (Placeholder.RANGE.contains(advert.publicIp())
                         && !advert.privateIp().equals(advert.publicIp())
@@ -158,7 +159,7 @@ public final class NatMappings implements Addressing {
         return of(advert, near.of(member));
     }
 
-    /** The same for the address that a member has signed. No other member can change it, unless it is a placeholder. */
+    /** Returns where packets for a member's signed address go. Other members can redirect only a placeholder. */
     @Override
     public Optional<Contact> signed(Advertisement advert) {
         return of(advert, new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()));
@@ -177,13 +178,13 @@ public final class NatMappings implements Addressing {
         return source;
     }
 
-    /** Whether this run has to open the connections for long frames. Ask after {@link #of}. */
+    /** Returns whether the given run must open the connections for long frames itself. Call {@link #of} first. */
     @Override
     public boolean callsBack(long boot) {
         return translated.contains(boot);
     }
 
-    /** Takes the live members. Returns some that need their first keepalive. */
+    /** Chooses which of the live members get keepalives. Returns a few that need their first keepalive at once. */
     List<Advertisement> update(List<Advertisement> alive) {
         if (placeholders.isEmpty() && !self.isBehindSharedNat()) {
             return List.of();
@@ -212,13 +213,13 @@ public final class NatMappings implements Addressing {
                 && advert.features().contains(Feature.DETOURS);
     }
 
-    /** In nanoseconds. An overloaded agent waits longer, unless its mappings would expire. */
+    /** Returns the nanoseconds until the next keepalives. Overload adds a delay, unless a mapping would expire. */
     long untilNextRound(long overloadDelay) {
         int rounds = Math.max(1, (kept.size() + PER_ROUND - 1) / PER_ROUND);
         return Math.min(ROUND + overloadDelay, ROUND * MAX_KEPT / PER_ROUND / rounds);
     }
 
-    /** The members that get a keepalive in this round. */
+    /** Advances to the next round, and returns the members that get a keepalive in it. */
     List<Advertisement> nextRound() {
         List<Advertisement> due = new ArrayList<>();
         while (due.size() < Math.min(PER_ROUND, kept.size())) {
@@ -228,7 +229,7 @@ public final class NatMappings implements Addressing {
         return due;
     }
 
-    /** The boot ids of the members that reach all hosts behind shared NAT. The member that was heard last is first. */
+    /** Returns the boot ids of the members that reach all hosts behind shared NAT, the most recently heard first. */
     @Override
     public synchronized List<Long> helpers() {
         long now = clock.getAsLong();

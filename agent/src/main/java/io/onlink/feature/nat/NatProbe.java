@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Asks members from which address this host's packets come, before it has an agent. A member answers twice: with a datagram, and by a
- * TCP connection of its own, which does not pass a shared NAT, unless that forwards the port.
+ * Asks members from which address this host's packets come, before this host has an agent. A member answers twice:
+ * with a datagram, and by a new TCP connection, which passes a shared NAT only if the NAT forwards the port.
  *
  * <pre>
  * by TCP (1) | address (4) | port (2) | length of the name (1) | name of the member's private network | zeros
@@ -52,15 +52,15 @@ public final class NatProbe {
     private NatProbe() {}
 
     /**
-     * One answer.
+     * One member's answer to the question where it sees this host.
      *
-     * @param member where it came from
+     * @param member the address of the member that has answered
      * @param address the source of the question, as the member saw it
-     * @param network the member's private network
+     * @param network the name of the member's private network
      */
     public record Sighting(Ipv4 member, Ipv4 address, int port, String network, boolean byTcp) {}
 
-    /** Both answers to a question from this sender. */
+    /** Returns the two payloads that answer a question from this sender: one for UDP, and one for TCP. */
     public static List<byte[]> answers(Contact from, Site own) {
         byte[] name = own.network().getBytes(StandardCharsets.US_ASCII);
         byte[] datagram = ByteBuffer.allocate(HEAD + name.length)
@@ -70,7 +70,7 @@ public final class NatProbe {
                 .put((byte) name.length)
                 .put(name)
                 .array();
-        // Too long for a datagram.
+        // The padding makes the second answer too long for a datagram, so it is sent by TCP.
         byte[] stream = Arrays.copyOf(datagram, FrameCodec.MAX_DATAGRAM);
         stream[0] = 1;
         return List.of(datagram, stream);
@@ -91,11 +91,11 @@ public final class NatProbe {
     }
 
     /**
-     * Takes up to 3 s; less if all have answered.
+     * Asks the members where they see this host, and returns their answers. Takes up to 3 s; less if all answer.
      *
-     * @param bind the address that its gossip will use, or 0.0.0.0 if the routes decide
+     * @param bind the address that this host's gossip will use, or 0.0.0.0 if the routes decide
      * @param port the gossip port of this host
-     * @param members agents with node keys
+     * @param members the agents to ask, which must have node keys
      * @throws MembershipException if that port is in use
      */
     public static List<Sighting> ask(Ipv4 bind, int port, Keyring keys, List<Contact> members)
@@ -124,11 +124,11 @@ public final class NatProbe {
     }
 
     /**
-     * Asks for {@link NatAdvice}; the arguments are as in {@link #ask}. Each member that answers also sends test packets of its carriers
-     * to this host's public address. Takes up to 3 s.
+     * Asks for {@link NatAdvice}; the arguments are as in {@link #ask}. Each member that answers also sends test
+     * packets of its carriers to this host's public address. Takes up to 3 s.
      *
-     * @param enough whether the test packets need not be repeated
-     * @return the answers by member. Released agents give none
+     * @param enough says whether enough test packets have arrived, so that the question need not be repeated
+     * @return the answers by member. An agent without {@code KNOWS_SHARED_NAT} gives none
      */
     public static Map<Ipv4, NatAdvice> advice(
             Ipv4 bind, int port, Keyring keys, List<Contact> members, Ipv4 placeholder, BooleanSupplier enough)

@@ -9,18 +9,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Member records have public addresses. This knows the private ones that count here, also of members that have died. One thread. */
+/**
+ * Maps the public address in a member's record to its private address, if the member is in this host's private network.
+ * It also remembers members that have died. It is not thread-safe.
+ */
 public final class PrivateAddresses {
     private final Site own;
 
-    /** A record counts for its own run only, and for questions to any run at its address: it may be false. */
+    /**
+     * The private addresses by public contact. An advertisement may be false, so it counts only for its own run, and
+     * for packets to its address that name no run.
+     */
     private final Map<Contact, Ipv4> byPublic = new LinkedHashMap<>();
 
     PrivateAddresses(Site own) {
         this.own = own;
     }
 
-    /** Returns {@link Site#localize}. */
+    /** Records the member's private address if this host can use it. Returns the result of {@link Site#localize}. */
     Advertisement learn(Advertisement advert) {
         Advertisement local = own.localize(advert);
         Contact run = new Contact(local.publicIp(), local.gossipPort(), local.boot());
@@ -36,7 +42,7 @@ public final class PrivateAddresses {
         return local;
     }
 
-    /** Where packets for this member go. */
+    /** Returns the member's contact with its private address, or unchanged if no private address is recorded. */
     Contact of(Contact member) {
         Ipv4 near = byPublic.get(member);
         return near == null ? member : new Contact(near, member.port(), member.boot());

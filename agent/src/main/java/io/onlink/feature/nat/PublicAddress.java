@@ -18,11 +18,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The setting {@code public-ip}: which address this run advertises, and what happens when members see another one. */
+/**
+ * Implements the setting {@code public-ip}: chooses the address that this run advertises, and reacts when members see
+ * this host at another address.
+ */
 public final class PublicAddress implements Subsystem {
     private static final Logger LOG = LoggerFactory.getLogger(PublicAddress.class);
 
-    /** Between two moves. Each one restarts the agent. */
+    /** The shortest time between two changes of the public address. Each change restarts the agent. */
     private static final Duration PAUSE = Duration.ofSeconds(30);
 
     private final Config config;
@@ -31,16 +34,16 @@ public final class PublicAddress implements Subsystem {
     private final Optional<Ipv4> advertised;
     private final Consumer<Ipv4> move;
 
-    /** Whether this run began with a move. */
+    /** Whether this run began because the public address had changed. */
     private final boolean moved;
 
     private final long startedAt = System.nanoTime();
     private final ProblemLog problems;
 
     /**
-     * Asks nothing yet.
+     * Chooses the advertised address from the settings and the earlier runs, without asking any member.
      *
-     * @param found the public address that the run before has moved to
+     * @param found the new public address, if the previous run has ended to move to it
      * @param stored the public address that this node IP had last; behind shared NAT, the placeholder
      * @param move starts the agent again with a new public address
      */
@@ -68,12 +71,12 @@ public final class PublicAddress implements Subsystem {
         return grant.map(one -> one.nodeIps().contains(address)).orElse(true);
     }
 
-    /** Empty if this run advertises its node IP. */
+    /** Returns the public address that this run advertises, or empty if it advertises its node IP. */
     public Optional<Ipv4> advertised() {
         return advertised;
     }
 
-    /** The name of the private network stays when the address changes. */
+    /** Returns this host's private network and NAT addresses. A new public address keeps the network's name. */
     public Site site() {
         return new Site(config.privateNetwork().orElse(""), advertised.map(address -> new Site.Nat(nodeIp, address)));
     }
@@ -83,7 +86,7 @@ public final class PublicAddress implements Subsystem {
         return (advertised.isPresent() && !config.sharedNat()) || (config.autoPublicIp() && nodeIp.isPrivate());
     }
 
-    /** Takes each result of that check. */
+    /** Takes each result of the {@link AddressCheck}, and moves to the found address or reports a problem. */
     public void found(Optional<Finding> finding) {
         Finding usable = finding.filter(one -> one.reached() && config.autoPublicIp() && isGranted(one.address()))
                 .orElse(null);

@@ -17,15 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses the members that an {@link AddressCheck} asks, and connects it to the sockets.
+ * Chooses the members that an {@link AddressCheck} asks, and connects the check to the sockets.
  *
- * <p>It normally asks only members with a node key. If it hears no public member, it also asks seeds of unknown versions, which may
- * count the frame as rejected.
+ * <p>Normally only members with a node key are asked. If this host hears no public member, it also asks seeds of
+ * unknown versions, which may count the question as a rejected frame.
  */
 record Witnesses(GossipSettings settings, GossipSockets sockets, Membership membership) implements AddressCheck.Mesh {
     private static final int MAX_ASKED = 3;
 
-    /** Many addresses of a host that hears no member may be out of date. */
+    /** A host that hears no member asks this many addresses, because many of them may be out of date. */
     private static final int MAX_ASKED_ALONE = 16;
 
     @Override
@@ -33,7 +33,7 @@ record Witnesses(GossipSettings settings, GossipSockets sockets, Membership memb
         List<Advertisement> alive = membership.alive();
         List<Contact> live =
                 alive.stream().filter(this::canAnswer).map(RejoinPlaces::of).toList();
-        // The members outside may be lost for the very reason that the address has changed.
+        // A changed address may be the reason why no public member is heard, so lost members are asked too.
         Stream<Contact> known =
                 live.isEmpty() && (alive.isEmpty() || settings.site().nat().isPresent())
                         ? unheard(alive)
@@ -51,7 +51,7 @@ record Witnesses(GossipSettings settings, GossipSockets sockets, Membership memb
         return membership.places().stream().filter(place -> place.ip().isPublic() && !unfit.contains(place));
     }
 
-    /** Agents without a node key do not know the question. */
+    /** Returns whether the node has a public address and a node key. Agents without a key do not know the question. */
     private boolean canAnswer(Advertisement node) {
         return node.key().isPresent() && node.nodeIp().isPublic() && !node.isBehindSharedNat();
     }

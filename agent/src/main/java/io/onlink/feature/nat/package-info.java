@@ -1,4 +1,4 @@
-/** Hosts behind NAT find their public address, and gossip finds its way to them. */
+/** Finds the public address of a host behind NAT, and decides where gossip packets for such hosts go. */
 @NullMarked
 package io.onlink.feature.nat;
 

@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 public final class PingPage {
     private PingPage() {}
 
-    /** The address to ping. An empty word means this host, which has a bridge or not. */
+    /** Answers with the address of the host {@code word}. "" means this host, whose bridge's address is preferred. */
     public static Response address(NodeStatus status, String word, boolean bridge) {
         if (!word.isEmpty() && !status.isSelf(word)) {
             return status.peer(word)
@@ -32,7 +32,7 @@ public final class PingPage {
                 .orElse(Response.text(503, "this host has no subnet yet; see 'onlink status'"));
     }
 
-    /** Sends one probe of each family, and has a line for each. The status is 504 if no probe is answered. */
+    /** Sends the peer one probe of each family, and answers with a line for each. The status is 504 if all fail. */
     public static CompletionStage<Response> ping(
             NodeStatus status, String word, BiFunction<NodeName, Family, CompletionStage<Pings.Result>> probe) {
         PeerStatus peer = status.peer(word).orElse(null);
@@ -52,7 +52,7 @@ public final class PingPage {
                                 + "; both hosts need the setting probe. Run: ping " + peer.address())));
     }
 
-    /** The line has the address that {@code onlink ip} prints. The probe itself goes to the tunnel address of the same host. */
+    /** Formats one probe's result. It shows the address from {@code onlink ip}, not the probed tunnel address. */
     private static Response line(PeerStatus peer, PathStatus path, Pings.Result result) {
         String way = path.peer() + " (" + peer.address(path.address().family()).orElse(path.address()) + ") by "
                 + path.carrier() + ": ";

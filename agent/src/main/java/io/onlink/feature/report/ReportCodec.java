@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Converts reports to protobuf ({@code onlink/v1/report.proto}) and back. An instance decodes for one thread. */
+/** Converts reports to protobuf ({@code onlink/v1/report.proto}) and back. An instance is not thread-safe. */
 public final class ReportCodec {
     private static final int MAX_SETTINGS = 64;
     private static final int MAX_BOOTS = 1024;
@@ -22,7 +22,7 @@ public final class ReportCodec {
     private static final int PATH_BYTES = 512;
     private static final Pattern SEPARATOR = Pattern.compile("=|: ");
 
-    /** Thousands of nodes have the same settings. */
+    /** Caches the parsed settings by their text, because thousands of nodes report the same settings. */
     private final Map<String, Map<String, String>> settings = new HashMap<>();
 
     /** The longest report with this many paths, in bytes. */
@@ -55,14 +55,14 @@ public final class ReportCodec {
     }
 
     /**
-     * Agents up to version 0.6.0 read only 24 lines, and show different values of any key as a mistake. They skip a
-     * line without an equals sign, so a value that may vary gets a colon.
+     * Formats one setting of a report. A setting that may differ between hosts gets a colon in place of "=". Agents up
+     * to 0.6.0 skip such a line; they read only 24 lines, and show different values of any key as a mistake.
      */
     private static String line(String key, String value) {
         return key + (Setting.mayVary(key) || key.equals(Report.TOKENS) ? ": " : "=") + value;
     }
 
-    /** Empty if it is malformed, or has more than {@code maxPaths} paths. */
+    /** Decodes a report. Returns empty if the report is malformed, or has more than {@code maxPaths} paths. */
     public Optional<Report> decode(byte[] bytes, int maxPaths) {
         try {
             return Optional.of(io.onlink.proto.v1.Report.parseFrom(bytes))
@@ -79,7 +79,7 @@ public final class ReportCodec {
         return bytes.array();
     }
 
-    /** At most as many as gossip remembers. */
+    /** Decodes a list of boot ids of 8 bytes each. It returns at most as many as gossip remembers. */
     public static Stream<Long> decodeBoots(byte[] bytes) {
         return Stream.generate(ByteBuffer.wrap(bytes)::getLong).limit(Math.min(MAX_BOOTS, bytes.length / Long.BYTES));
     }

@@ -28,11 +28,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Asks other agents for a page and answers them, in the sealed sessions of gossip ({@code onlink/v1/report.proto}). Any thread; pages are
- * rendered on a thread of their own.
+ * Asks other agents for a {@link Page} and answers their requests, in the sealed sessions of gossip ({@code
+ * onlink/v1/report.proto}). Any thread may ask. Pages are rendered on a thread of their own.
  *
- * <p>Atomix's {@code ClusterCommunicationService} leaves the matching of replies and timeouts to the transport, so it would only add
- * an adapter to this class.
+ * <p>Atomix's {@code ClusterCommunicationService} leaves the matching of replies and timeouts to the transport, so it
+ * would only add an adapter to this class.
  */
 public final class Requests implements AutoCloseable {
     /** How long replies are awaited. A command has to end within 3 s. */
@@ -41,7 +41,7 @@ public final class Requests implements AutoCloseable {
     /** Longest page, in bytes. */
     public static final int MAX_BYTES = 512 * 1024;
 
-    /** Requests that this agent answers in a second, and at once after a pause. One member gets half of each. */
+    /** This agent answers this many requests a second, in bursts of {@link #BURST}. One member gets half of each. */
     static final int RATE = 10;
 
     static final int BURST = 30;
@@ -49,13 +49,13 @@ public final class Requests implements AutoCloseable {
     /** The maximum number of calls of {@link #ask} at a time. */
     static final int MAX_ROUNDS = 4;
 
-    /** The maximum number of bytes that the answers of one call have together. Later ones count as too large. */
+    /** The most bytes that all answers to one {@link #ask} may have. Further answers count as too large. */
     static final int MAX_ROUND_BYTES = 6 << 20;
 
     private static final int MAX_FIELDS = 16;
     private static final int MAX_ASKERS = 64;
 
-    /** 7,500 requests a second: the replies must fit into the socket's buffer. Four attempts fill {@link #PATIENCE}. */
+    /** Sends 7,500 requests a second, so that replies fit the socket's buffer. Four attempts fill {@link #PATIENCE}. */
     private static final Round.Pace PACE = new Round.Pace(150, Duration.ofMillis(600), 4);
 
     private final Sender sender;
@@ -66,14 +66,14 @@ public final class Requests implements AutoCloseable {
     private final Map<Long, Call> calls = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
 
-    /** These three belong to the thread of gossip. */
+    /** The rate limit of each asking run, by boot id. Only the gossip thread uses it and the two buckets below. */
     private final Map<Long, TokenBucket> askers = new HashMap<>();
 
     private final TokenBucket answers = new TokenBucket(RATE, BURST, System.nanoTime());
 
     private final TokenBucket refusals = new TokenBucket(10 * RATE, 10 * BURST, System.nanoTime());
 
-    /** What can be asked for. The codes are part of the wire format. */
+    /** The pages that one agent can request from another. The codes are part of the wire format. */
     public enum Page {
         /** A {@link io.onlink.core.status.Report}, see {@link ReportCodec}. */
         REPORT(0),
@@ -93,7 +93,7 @@ public final class Requests implements AutoCloseable {
         }
     }
 
-    /** {@code maxPaths} is the most paths that a report may list. */
+    /** A request for one page. {@code maxPaths} limits the number of paths that a report lists. */
     public record Question(Page page, int maxPaths) {}
 
     /** What came of a request. The codes are part of the wire format. */
@@ -114,7 +114,7 @@ public final class Requests implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // neither compared nor changed
     public record Answer(Outcome outcome, byte[] body) {}
 
-    /** {@link Messenger#send}. */
+    /** Sends a message to the run with this boot id, as {@link Messenger#send} does. */
     public interface Sender {
         void send(long boot, FrameType type, byte[] payload, Attempt attempt);
     }
@@ -125,16 +125,17 @@ public final class Requests implements AutoCloseable {
         this.pages = pages;
     }
 
-    /** From now on it gets the requests and replies that arrive. */
+    /** Registers this object for the requests and replies that arrive at the messenger. */
     public void listen(Messenger messenger) {
         messenger.listen(FrameType.REQUEST, (from, boot, payload) -> request(boot, payload));
         messenger.listen(FrameType.REPLY, (from, boot, payload) -> reply(boot, payload));
     }
 
     /**
-     * Asks these runs, which must advertise {@code Feature.REPORTS}.
+     * Sends the question to the runs with these boot ids, which must advertise {@code Feature.REPORTS}.
      *
-     * @return the answers by boot id, when all have come or after {@link #PATIENCE}; empty if too many calls are under way
+     * @return the answers by boot id, when all have come or after {@link #PATIENCE}; empty if too many calls are under
+     *     way
      */
     public synchronized Optional<CompletionStage<Map<Long, Answer>>> ask(Collection<Long> boots, Question question) {
         if (calls.size() >= MAX_ROUNDS) {
@@ -146,7 +147,7 @@ public final class Requests implements AutoCloseable {
         return Optional.of(call.result);
     }
 
-    /** Returns false if the message is malformed. */
+    /** Handles a request from the run with this boot id. Returns false if the message is malformed. */
     public boolean request(long boot, byte[] payload) {
         Request request;
         try {
@@ -173,7 +174,10 @@ public final class Requests implements AutoCloseable {
         return true;
     }
 
-    /** Protobuf makes an object of each unknown field, so a frame full of them would exhaust the heap. */
+    /**
+     * Returns the payload, or throws if it has too many fields. Protobuf makes an object of each unknown field, so a
+     * frame full of them would exhaust the heap.
+     */
     public static byte[] checked(byte[] payload) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(payload);
         for (int fields = 1, tag = in.readTag(); tag != 0; fields++, tag = in.readTag()) {
@@ -210,7 +214,7 @@ public final class Requests implements AutoCloseable {
         sender.send(boot, FrameType.REPLY, reply.toByteArray(), Attempt.REPLY);
     }
 
-    /** Returns false if the message is malformed. A reply that comes too late is not. */
+    /** Handles a reply from the run with this boot id. Returns false if it is malformed, but not if it is late. */
     public boolean reply(long boot, byte[] payload) {
         Reply reply;
         try {
@@ -239,7 +243,7 @@ public final class Requests implements AutoCloseable {
         private final Map<Long, Answer> answered = new ConcurrentHashMap<>();
         private final Round<Long> round;
 
-        /** Of the answers so far. Belongs to the thread of gossip. */
+        /** The total size of the answers so far. Only the gossip thread uses it. */
         private int bytes;
 
         Call(long id, Collection<Long> boots, Question question) {

@@ -69,7 +69,7 @@ public final class KeysApi {
     }
 
     /**
-     * The job that a path names; null if there is none. A change takes two jobs, so that the command can have the authority sign in between.
+     * Returns the job that a path names, or null. A change takes two jobs, so that the authority can sign in between.
      *
      * <pre>
      * first job: what would change   second job: the change
@@ -117,7 +117,7 @@ public final class KeysApi {
         return null;
     }
 
-    /** The request is the id and the number of lines that the command has. The status is 202 until the job ends. */
+    /** Answers {@code ID/N} with the job's transcript after its first N lines. The status is 202 until the job ends. */
     private synchronized Response transcript(String request) {
         String[] words = request.split("/", -1);
         Transcript job = request.matches("[^/]+/[0-9]{1,9}") ? jobs.get(words[0]) : null;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code subnet: auto}: which subnets this host may choose, and which one it has already. */
+/** Implements {@code subnet: auto}: knows which subnets this host may choose, and which subnet it has already. */
 public final class AutoSubnet implements Subsystem {
     private static final Logger LOG = LoggerFactory.getLogger(AutoSubnet.class);
 
@@ -50,7 +50,7 @@ public final class AutoSubnet implements Subsystem {
     private volatile Status status = Status.STARTING;
 
     /**
-     * Reads what this host has.
+     * Computes the pool of subnets, and asks the kernel which subnet the tunnel uses already.
      *
      * @param grant limits the choice
      * @param claimed the subnets of the last run, if they are known
@@ -74,7 +74,7 @@ public final class AutoSubnet implements Subsystem {
                 .findFirst();
     }
 
-    /** The subnets that this host has, or would have if it were alone. */
+    /** Returns the subnets that this host has, or would choose if it were alone. */
     public static List<Prefix> resolve(Config config, LinuxKernel linux) throws ExitException, KernelException {
         if (config.autoSubnet().isEmpty()) {
             return config.subnets();
@@ -94,20 +94,20 @@ public final class AutoSubnet implements Subsystem {
                 .toList();
     }
 
-    /** The chosen subnet, and the IPv6 subnet that follows from it if the overlay has both families. */
+    /** Returns the chosen subnet, and the IPv6 subnet that follows from it if the overlay has both families. */
     public List<Prefix> subnets(Prefix chosen) {
         return pool.subnets(chosen);
     }
 
     /**
-     * The subnet whose address a tunnel has. Workloads may have addresses in it, so it stays as long as the host runs,
-     * whatever others claim.
+     * Returns the subnet in which a tunnel had an address at the start, if any. Workloads may have addresses in that
+     * subnet, so this host keeps it until a reboot, whatever others claim.
      */
     public Optional<Prefix> inUse() {
         return inUse;
     }
 
-    /** The subnet that this host has, or the one that it wants first. */
+    /** Returns the subnet that this host has or last had, or else the first free subnet that it would ask for. */
     public Prefix first() throws ExitException, KernelException {
         Set<Prefix> used = usedHere();
         Optional<Prefix> first = inUse.or(() -> former).or(() -> pool.find(new NodeName(config.nodeName()), used));
@@ -128,7 +128,7 @@ public final class AutoSubnet implements Subsystem {
                                 + inside + " for something else; choose another overlay-cidr, the same on all hosts");
     }
 
-    /** Asks the mesh for a subnet. */
+    /** Creates the search that asks the mesh for a subnet. The caller runs it, and the status shows its progress. */
     public SubnetSearch search(
             Advertisement self,
             ClaimPolicy rules,
@@ -140,7 +140,7 @@ public final class AutoSubnet implements Subsystem {
         return search;
     }
 
-    /** This host has these subnets from now on. */
+    /** Records the subnets that this host has got, and warns if its former subnet is not among them. */
     public void settle(List<Prefix> subnets) {
         former.filter(subnet -> !subnets.contains(subnet))
                 .ifPresent(subnet -> LOG.warn(
@@ -171,14 +171,14 @@ public final class AutoSubnet implements Subsystem {
         status = report.status();
     }
 
-    /** Exports how many more hosts like this one can join. A new host may take a reserved subnet, so that is free. */
+    /** Exports the size of the pool, and how many of its subnets are free. A reserved subnet counts as free. */
     @Override
     public void measure(Readings to) {
         Status now = status;
         if (!now.viewComplete()) {
             return;
         }
-        // The grant of a group has a pool. That of a single host has only its subnet, which is a part of the overlay.
+        // A group's grant has a pool of subnets. A single host's grant has only one, so the whole overlay is measured.
         SubnetPool shared = pool.size() > 1 ? pool : new SubnetPool(config.overlay(), pool.lengths(), List.of());
         List<Prefix> used = new ArrayList<>(chosen);
         now.view().peers().forEach(peer -> used.addAll(peer.subnets()));
@@ -187,7 +187,10 @@ public final class AutoSubnet implements Subsystem {
         to.set(Metric.POOL_FREE, (double) shared.free(used), "subnets", range);
     }
 
-    /** Empty where a person must choose: IPv6 subnets follow from the size of the IPv4 overlay, and a grant has prefixes of its own. */
+    /**
+     * Returns the advice to double the overlay, or "" if a person must choose the range. For example, IPv6 subnets
+     * follow from the size of the IPv4 overlay, and a grant has prefixes of its own.
+     */
     private String largerOverlay() {
         Prefix now = config.overlay().get(0);
         Prefix larger = Prefix.of(now.base(), Math.max(0, now.length() - 1));
@@ -199,7 +202,10 @@ public final class AutoSubnet implements Subsystem {
                 : "";
     }
 
-    /** Networks and routes of this host, also the mesh's. A route to more than the overlay, such as 10.0.0.0/8, is none. */
+    /**
+     * Returns the prefixes that this host's networks and routes use, including the mesh's routes. A route that is wider
+     * than the overlay, such as 10.0.0.0/8, does not count.
+     */
     private Set<Prefix> usedHere() throws KernelException {
         List<String> own = Stream.concat(Stream.of(config.tunnel()), config.bridge().stream())
                 .toList();

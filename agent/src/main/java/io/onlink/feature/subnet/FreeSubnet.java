@@ -20,7 +20,7 @@ final class FreeSubnet {
 
     private FreeSubnet() {}
 
-    /** How many subnets of that length the ranges have; at most 2^32 are counted in each. */
+    /** Returns how many subnets of this prefix length fit into the ranges. It counts at most 2^32 in each range. */
     static long count(List<Prefix> ranges, int length) {
         return ranges.stream().mapToLong(range -> count(range, length)).sum();
     }
@@ -30,13 +30,13 @@ final class FreeSubnet {
     }
 
     /**
-     * The first free subnet, beginning at a place that depends on the node's name. So nodes that start together rarely find
-     * the same one, and a node finds its former one again if that is still free.
+     * Returns the first free subnet, beginning at a place that depends on the node's name. So nodes that start together
+     * rarely find the same subnet, and a node finds its former subnet again if that is still free.
      *
      * @param ranges prefixes in which the subnet must lie, all of one family
-     * @param length its prefix length
-     * @param used prefixes that it must not overlap
-     * @param suitable a further condition
+     * @param length the subnet's prefix length
+     * @param used prefixes that the subnet must not overlap
+     * @param suitable a further condition that the subnet must meet
      */
     static Optional<Prefix> find(
             List<Prefix> ranges, int length, NodeName name, Collection<Prefix> used, Predicate<Prefix> suitable) {
@@ -79,7 +79,7 @@ final class FreeSubnet {
         }
     }
 
-    /** First and last address of each used prefix that no other one contains. */
+    /** Maps the first address of each outermost used or non-unicast prefix to its last address. */
     private static NavigableMap<Ip, Ip> spans(Collection<Prefix> used) {
         List<Prefix> all = new ArrayList<>(used);
         all.addAll(NOT_UNICAST);

@@ -20,18 +20,15 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * This class decides which subnets' owners this agent reports to a host that is choosing its subnet. It covers subnets
- * that their owners do not advertise now: the subnets of peers whose agents gossip no longer hears, the subnets
- * reserved for unreachable hosts, and the subnets that the choosing host had before.
+ * Decides which subnets this agent reports as taken to a host that is choosing its subnet. It covers subnets that their
+ * owners do not advertise: the subnets of silent peers, the subnets reserved for unreachable hosts, and the subnets
+ * that the choosing host had before.
  */
 public final class HeldSubnets {
     private final Supplier<ReservedSubnets> reserved;
     private final Function<NodeName, List<Prefix>> lastSubnets;
 
-    /**
-     * This map has, by host, the id of each agent process that has found no free subnet for its own host, and whose
-     * version does not know that subnets are reserved for unreachable hosts.
-     */
+    /** The boot id, by host, of each run that has found no free subnet and is too old to know about reservations. */
     private final Map<NodeName, Long> foundNothing = new HashMap<>();
 
     HeldSubnets(HostRegister register) {

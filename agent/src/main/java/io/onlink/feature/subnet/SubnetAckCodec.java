@@ -21,7 +21,7 @@ public final class SubnetAckCodec {
                 .array();
     }
 
-    /** Empty if the payload is malformed. */
+    /** Returns the acknowledged subnet, or empty if the payload is malformed. */
     public static Optional<Prefix> decode(byte[] payload) {
         int last = payload.length - 1;
         if (last != 4 && last != 16) {
@@ -32,7 +32,7 @@ public final class SubnetAckCodec {
         return length <= address.family().bits() ? Optional.of(Prefix.of(address, length)) : Optional.empty();
     }
 
-    /** Tells a host that this one has no objection to the subnet that it wants. The message can be lost. */
+    /** Tells {@code chooser} that this host does not object to the subnet that it wants. The message can be lost. */
     static void send(Advertisement chooser, Membership membership) {
         membership.send(
                 chooser,

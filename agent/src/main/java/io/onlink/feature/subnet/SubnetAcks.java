@@ -11,28 +11,28 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which of the nodes that choose a subnet get an acknowledgement from this node; see {@link SubnetChoice}.
+ * Decides which choosers get an acknowledgement from this node. A chooser is a node that is choosing its subnet; see
+ * {@link SubnetChoice}. A node that is a chooser itself acknowledges too.
  *
- * <p>This node acknowledges no subnet that a second host claims or wants. So two choosers that have not heard of each other
- * cannot both get its acknowledgement. An acknowledgement is sent once. If it is lost, the chooser waits for its timer.
- *
- * <p>A node that is choosing itself acknowledges too.
+ * <p>This node acknowledges no subnet that a second host claims or wants. So two choosers that have not heard of each
+ * other cannot both get its acknowledgement. An acknowledgement is sent once. If it is lost, the chooser waits for its
+ * timer.
  */
 public final class SubnetAcks {
-    /** In a larger mesh, a chooser would need a handshake with too many members at once. */
+    /** With more peers, nothing is acknowledged, because a new host would need too many handshakes at once. */
     public static final int MAX_PEERS = 128;
 
     private List<Advertisement> acknowledged = List.of();
     private Set<Conflict> told = Set.of();
 
-    /** A chooser, and the host to which it has to give way. */
+    /** {@code chooser} wants a subnet that it must leave to {@code winner}, which claims it or wants it too. */
     public record Conflict(Advertisement chooser, Advertisement winner) {}
 
     /**
-     * The choosers to acknowledge now. Call it only when this node knows the whole mesh.
+     * Returns the hosts whose wanted subnet to acknowledge now. Call it only when this node knows the whole mesh.
      *
      * @param peers the latest run of each other host, silent hosts included
-     * @param objects whether this node has another reason against a chooser's subnet
+     * @param objects says whether this node has another reason to object to the subnet that a host wants
      */
     public List<Advertisement> due(
             Advertisement self, Collection<Advertisement> peers, Predicate<Advertisement> objects) {
@@ -52,7 +52,7 @@ public final class SubnetAcks {
                 .toList();
     }
 
-    /** The acknowledged choosers, with the subnets that they may have taken already. This node objects if another host wants one. */
+    /** Returns the hosts whose wanted subnets this node has acknowledged. No other host may get these subnets. */
     public List<Peer> promised() {
         return acknowledged.stream()
                 .map(chooser -> new Peer(
@@ -63,9 +63,10 @@ public final class SubnetAcks {
     }
 
     /**
-     * The new conflicts. Their choosers get the winner's record directly, because slow gossip may bring it only after their timers.
+     * Returns the conflicts that are new since the last call. The caller sends the winner's record directly to each
+     * chooser, because slow gossip may bring the record only after the chooser's timer has ended.
      *
-     * @param peers as in {@link #due}
+     * @param peers the latest run of each other host, silent hosts included
      */
     public List<Conflict> conflicts(Advertisement self, Collection<Advertisement> peers) {
         Set<Conflict> before = told;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A host with a subnet tells each host that chooses one whether it agrees, and which subnets are taken. */
+/** Tells each host that is choosing a subnet whether this host agrees, and which subnets are taken. */
 public final class SubnetAnswers implements Newcomers {
     private final SubnetAcks acks = new SubnetAcks();
     private final HeldSubnets subnets;
@@ -78,9 +78,8 @@ public final class SubnetAnswers implements Newcomers {
     }
 
     /**
-     * Returns whether this host may not know all members yet, and so must not agree to the subnet that a new host has
-     * chosen. Agents get the member list from the seeds, the hosts that they are configured to contact first. A mesh's
-     * only seed has no other seed to ask after a restart, so it waits a while for the members to contact it.
+     * Returns whether this host may not know all members yet, and so must not agree to the subnet of a new host. A
+     * mesh's only seed has no other seed to ask after a restart, so it waits a while for the members to contact it.
      */
     private boolean awaitsMembers(long now) {
         return !newMesh && membership.isOnlySeed() && now - startedAt < SubnetChoice.SETTLE_ALONE.toNanos();

@@ -40,21 +40,21 @@ import java.util.Set;
  * hosts have acknowledged, the timer begins when the last of them appeared.
  */
 public final class SubnetChoice {
-    /** Many times longer than gossip needs to reach all nodes and to bring back an answer. */
+    /** How long a node waits for objections. Gossip reaches all nodes and brings back an answer many times faster. */
     public static final Duration SETTLE = Duration.ofSeconds(5);
 
-    /** The same while no other node is heard: it is the longest time between two attempts of others to join here. */
+    /** How long a node waits for objections while it hears nobody: the longest pause between others' join attempts. */
     public static final Duration SETTLE_ALONE = Duration.ofSeconds(12);
 
     private static final int MAX_RIVALS = 25;
 
-    /** If no subnet is free, those of silent nodes are tried again after this time: the nodes may be gone. */
+    /** If no subnet is free for this long, the subnets of silent nodes are tried again: those nodes may be gone. */
     private static final Duration FORGET = Duration.ofMinutes(1);
 
     /**
-     * What this node may choose.
+     * The inputs that limit this node's choice of a subnet.
      *
-     * @param self its advertisement, without subnets
+     * @param self this node's advertisement, without subnets
      * @param rules the mesh's rules for claims
      * @param pool the subnets to choose from
      */
@@ -64,15 +64,15 @@ public final class SubnetChoice {
     private final SubnetPool pool;
     private final NodeName name;
 
-    /** The subnet of an earlier run. */
+    /** The subnet that this host had in an earlier run, as its state file or a member remembers it. */
     private Optional<Prefix> former;
 
-    /** The same if this host has stored it. What members remember may be about an earlier host with this name. */
+    /** The earlier subnet from this host's own state file. Members may remember another host with the same name. */
     private final Optional<Prefix> stored;
 
     /**
-     * The subnets that others still route to a silent node or have acknowledged to a chooser, with the name of that node. The
-     * others name each subnet only as long as this node wants it.
+     * The owner of each subnet that members still route to a silent node, or have acknowledged to a choosing node. This
+     * node must remember them, because members report a subnet only as long as this node wants it.
      */
     private final Map<Prefix, NodeName> held = new HashMap<>();
 
@@ -99,20 +99,20 @@ public final class SubnetChoice {
     /** The boot ids of the runs that have acknowledged the wanted subnet. */
     private final Set<Long> acknowledged = new HashSet<>();
 
-    /** Subnets that this node has wanted before a pause or another choice. Their acknowledgements may be outdated. */
+    /** Subnets that this node wanted before a pause or another choice. It ignores acknowledgements for them. */
     private final Set<Prefix> outdated = new HashSet<>();
 
     private long since;
 
-    /** When this node last heard of a further host. */
+    /** When the number of known live hosts last grew, in nanoseconds. */
     private long grownAt;
 
-    /** The longest time given to {@link #waitLonger}, and when gossip was last slow. */
+    /** The longest delay that {@link #waitLonger} was given, in nanoseconds. {@code slowAt} is when it last got one. */
     private long extra;
 
     private long slowAt;
 
-    /** A node that has heard nothing yet. */
+    /** Starts a choice with nothing heard yet. {@code former} is the subnet that this host has stored, if any. */
     public SubnetChoice(Options options, Optional<Prefix> former, long now) {
         this.options = options;
         this.pool = options.pool();
@@ -127,7 +127,7 @@ public final class SubnetChoice {
         return wanted;
     }
 
-    /** What this node advertises, together with its answers to other choosers. */
+    /** Returns the reservations to advertise: the wanted subnets, and the {@code answers} to other choosing nodes. */
     public Reservations advertised(List<Held> answers) {
         return new Reservations(
                 wanted,
@@ -135,7 +135,7 @@ public final class SubnetChoice {
                 answers);
     }
 
-    /** The reservations that end if this node takes the wanted subnet. */
+    /** Returns the reservations for other hosts that end if this node takes the wanted subnet. */
     public List<Held> overridden() {
         Reservations own = advertised(List.of());
         return reserved.values().stream()
@@ -143,7 +143,7 @@ public final class SubnetChoice {
                 .toList();
     }
 
-    /** Takes what this node or a member knows about a subnet. */
+    /** Records that a subnet belongs to another host, is reserved for another host, or was this node's before. */
     public void learn(Held one) {
         if (one.owner().equals(name)) {
             remember(one.subnet());
@@ -154,7 +154,7 @@ public final class SubnetChoice {
         }
     }
 
-    /** Why no subnet is free, and what to do. */
+    /** Returns the message for the user that no subnet is free, with advice. */
     public String exhausted() {
         return "none of the " + pool.size() + " subnets /" + pool.length()
                 + " in " + pool.ranges() + " is free: other hosts and the networks of this host use them; extend"
@@ -166,7 +166,7 @@ public final class SubnetChoice {
         return nameUsedBy;
     }
 
-    /** Nanoseconds until the node has the wanted subnet, if nothing changes. */
+    /** Returns the nanoseconds until the node has the wanted subnet, or {@code Long.MAX_VALUE} if no timer runs. */
     public long untilSettled(long now) {
         if (wanted.isEmpty() || nameUsedBy.isPresent() || !(complete || alone)) {
             return Long.MAX_VALUE;
@@ -174,8 +174,8 @@ public final class SubnetChoice {
         if (needsNoTimer()) {
             return 0;
         }
-        // With all acknowledgements, only hosts that are still unknown can object. Their time began when the last host
-        // appeared.
+        // If all known hosts have acknowledged, only unknown hosts can object. So the wait counts from when the last
+        // host appeared.
         long start = !alone && allAcknowledged() && grownAt - since < 0 ? grownAt : since;
         return start
                 + (alone ? SETTLE_ALONE : SETTLE.plusSeconds(possibleRivals())).toNanos()
@@ -184,8 +184,9 @@ public final class SubnetChoice {
     }
 
     /**
-     * The choosers that have not answered. Each adds a second to the wait: hosts that start together can be much slower than this one.
-     * A node that wants its former subnet does not wait for them, so that many hosts can reboot together.
+     * Counts the other choosing hosts that have not answered. Each adds a second to the wait, because hosts that start
+     * together can be much slower than this host. A node that wants its former subnet counts none, so that many hosts
+     * can reboot together.
      */
     private long possibleRivals() {
         return wanted.equals(former)
@@ -196,12 +197,15 @@ public final class SubnetChoice {
                         .count();
     }
 
-    /** Whether no host is left that could object. */
+    /** Returns whether this node may take the wanted subnet at once, because no host is left that could object. */
     public boolean needsNoTimer() {
         return complete && (alone ? newMesh : allAgree());
     }
 
-    /** One member must have a subnet. Hosts that all choose have just started, and the rest of their mesh may not have found them yet. */
+    /**
+     * Returns whether all members have acknowledged, and at least one has a subnet. If all are still choosing, they
+     * have just started, and the rest of their mesh may not have found them yet.
+     */
     private boolean allAgree() {
         return members.stream().anyMatch(member -> !member.subnets().isEmpty()) && allAcknowledged();
     }
@@ -210,14 +214,14 @@ public final class SubnetChoice {
         return members.stream().allMatch(member -> acknowledged.contains(member.boot()));
     }
 
-    /** The run with this boot id has no objection to the subnet. */
+    /** Records that the run with this boot id has no objection to the subnet, if this node still wants it. */
     public void acknowledged(long boot, Prefix subnet) {
         if (wanted.equals(Optional.of(subnet)) && !outdated.contains(subnet)) {
             acknowledged.add(boot);
         }
     }
 
-    /** The mesh key was made for this start, so there is no host to wait for. */
+    /** Notes that the mesh key was created for this start, so that there is no other host to wait for. */
     public void startsNewMesh() {
         newMesh = true;
     }
@@ -227,13 +231,13 @@ public final class SubnetChoice {
         return members;
     }
 
-    /** Gossip needs this many nanoseconds longer. The time for objections starts after that, or when gossip is fast again. */
+    /** Extends the wait for objections by {@code nanos}, because gossip is slow, but only while it stays slow. */
     public void waitLonger(long nanos, long now) {
         extra = Math.max(extra, nanos);
         slowAt = nanos > 0 ? now : slowAt;
     }
 
-    /** Begins the wait again. After a pause of this process, objections may be unread. */
+    /** Begins the wait for objections again, for example after a pause of this process, when some may be unread. */
     public void restart(long now) {
         since = now;
         wanted.ifPresent(outdated::add);
@@ -241,7 +245,7 @@ public final class SubnetChoice {
     }
 
     /**
-     * Takes in what is known.
+     * Keeps or replaces the wanted subnet, according to the latest snapshot of gossip.
      *
      * @param usedHere prefixes that this host uses for something else
      */
@@ -269,7 +273,7 @@ public final class SubnetChoice {
         members = DuplicateNames.resolve(others).keepers().values();
         grownAt = members.size() > known ? now : grownAt;
         if (wanted.isEmpty() || lastResort) {
-            // A member with a subnet needs no other one. If an objection still stands, its sender repeats it.
+            // Forget what was held for a member that has a subnet. If an objection still stands, its sender repeats it.
             members.stream()
                     .filter(member -> !member.subnets().isEmpty())
                     .forEach(member -> held.values().removeIf(member.name()::equals));
@@ -301,7 +305,7 @@ public final class SubnetChoice {
         return subnet.isPresent() && !subnet.equals(stored) && !pool.isFree(subnet.get(), reserved.keySet());
     }
 
-    /** Ends one reservation after another, the oldest first, until a subnet is free. */
+    /** Finds an unused subnet. If all are reserved, it ignores one reservation after another, the oldest first. */
     private Optional<Prefix> find(Set<Prefix> used) {
         if (pool.find(name, used).isEmpty()) {
             return Optional.empty();
@@ -318,7 +322,7 @@ public final class SubnetChoice {
         return found;
     }
 
-    /** After a fast reboot, gossip may still have the run from before the host was renamed. */
+    /** Returns whether the member is this host under its former name, which gossip may keep after a fast reboot. */
     private boolean isSelfUnderFormerName(Advertisement member) {
         return member.nodeIp().equals(options.self().nodeIp())
                 && former.filter(member.subnets()::contains).isPresent();

@@ -14,9 +14,9 @@ import java.util.Set;
 /**
  * The subnets among which a node with {@code subnet: auto} chooses.
  *
- * <p>It chooses in one family only. With ranges of both, that is IPv4, and the IPv6 subnet follows from it: the first IPv6
- * range, filled up with the last bits of the IPv4 network address. So IPv6 can be added to a running mesh without a new
- * choice.
+ * <p>The node chooses in one family only. With ranges of both families, it chooses an IPv4 subnet, and the IPv6 subnet
+ * follows: the first IPv6 range, filled up with the last bits of the IPv4 network address. So IPv6 can be added to a
+ * running mesh without a new choice.
  *
  * @param ranges prefixes in which the subnets must lie
  * @param lengths prefix lengths of the subnets
@@ -28,7 +28,7 @@ public record SubnetPool(List<Prefix> ranges, PrefixLengths lengths, List<Prefix
         claimed = List.copyOf(claimed);
     }
 
-    /** The family in which the node chooses. */
+    /** Returns the address family in which the node chooses: IPv4, unless all ranges are IPv6. */
     public Family family() {
         return ranges.stream().map(Prefix::family).sorted().findFirst().orElse(Family.IPV4);
     }
@@ -48,7 +48,7 @@ public record SubnetPool(List<Prefix> ranges, PrefixLengths lengths, List<Prefix
                 && ranges.stream().anyMatch(range -> range.contains(subnet));
     }
 
-    /** All subnets of a node that has chosen this one, IPv4 first. */
+    /** Returns the chosen subnet, followed by the IPv6 subnet that belongs to it, if there is one. */
     public List<Prefix> subnets(Prefix chosen) {
         if (!(chosen.base() instanceof Ipv4 address)) {
             return List.of(chosen);
@@ -68,7 +68,7 @@ public record SubnetPool(List<Prefix> ranges, PrefixLengths lengths, List<Prefix
                 .map(range -> range.subnet(lengths.ipv6(), Integer.toUnsignedLong(address.bits())));
     }
 
-    /** The first choice of this node whose subnets overlap none of the used prefixes. */
+    /** Returns the node's first choice that, with its IPv6 subnet, overlaps none of the used prefixes. */
     public Optional<Prefix> find(NodeName name, Collection<Prefix> used) {
         return FreeSubnet.find(family().among(ranges), length(), name, used, subnet -> isFree(subnet, used));
     }
@@ -82,13 +82,13 @@ public record SubnetPool(List<Prefix> ranges, PrefixLengths lengths, List<Prefix
         return FreeSubnet.count(family().among(ranges), length());
     }
 
-    /** Returns how many of those subnets overlap none of these prefixes, which must not overlap each other. */
+    /** Returns how many subnets of the pool overlap no used prefix. The used prefixes must not overlap each other. */
     public long free(Collection<Prefix> used) {
         Set<Prefix> whole = new HashSet<>();
         for (Prefix prefix : used) {
             for (Prefix range : family().among(ranges)) {
                 if (range.overlaps(prefix)) {
-                    // A small prefix uses a whole subnet, and a large one no more than the range.
+                    // A small prefix takes a whole subnet. A large prefix takes at most the whole range.
                     whole.add(
                             range.contains(prefix)
                                     ? Prefix.of(prefix.base(), Math.min(prefix.length(), length()))
@@ -99,7 +99,7 @@ public record SubnetPool(List<Prefix> ranges, PrefixLengths lengths, List<Prefix
         return Math.max(0, size() - FreeSubnet.count(List.copyOf(whole), length()));
     }
 
-    /** A value of the setting {@code subnet} that gives more subnets, for messages. */
+    /** Returns a value of the setting {@code subnet} that gives more and smaller subnets, for advice to the user. */
     public String smaller() {
         return "auto/" + Math.min(family().bits(), length() + 2);
     }

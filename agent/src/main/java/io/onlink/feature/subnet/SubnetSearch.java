@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loop of an agent with {@code subnet: auto} before it has a subnet. It ends when {@link SubnetChoice} is settled. Then
- * the tunnel is created and the {@code Agent} starts.
+ * Runs in place of the loop while an agent with {@code subnet: auto} has no subnet. It feeds gossip to a {@link
+ * SubnetChoice} until the choice is settled. Then the tunnel is created and the {@code Agent} starts.
  */
 public final class SubnetSearch {
-    /** The longest time between two steps. A step that is this late too was paused, and has missed gossip. */
+    /** The longest time between two steps. A step that is overdue by more has missed gossip during a pause. */
     private static final Duration STEP = Duration.ofSeconds(1);
 
-    /** Problems of the first seconds are normal. */
+    /** A problem is logged only after it has lasted this long, because problems in the first seconds are normal. */
     private static final Duration REPORT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(SubnetSearch.class);
@@ -81,7 +81,7 @@ public final class SubnetSearch {
     }
 
     /**
-     * Runs until this node has a subnet. Empty if the agent is to stop before.
+     * Runs until this node has a subnet, and returns it. Returns empty if the agent is told to stop or leave first.
      *
      * @param chores called every 1 to 5 s
      */
@@ -106,15 +106,15 @@ public final class SubnetSearch {
         }
     }
 
-    /** See {@link SubnetChoice#startsNewMesh}. Call it before {@link #run}. */
+    /** Notes that the mesh is new, so that there is no other host to wait for. Call it before {@link #run}. */
     public void startsNewMesh() {
         choice.startsNewMesh();
     }
 
-    /** Takes an acknowledgement for the next step. Returns false if it is malformed. Any thread. */
+    /** Queues an acknowledgement for the next step, or returns false if it is malformed. Any thread may call it. */
     public boolean receive(long boot, byte[] payload) {
         Optional<Prefix> subnet = SubnetAckCodec.decode(payload);
-        // The only seed may have lost its state. The members that know its subnet need some time to find it.
+        // The only seed may have lost its state, so it waits for its timer: members that know its subnet may come late.
         if (hadSubnet || !membership.isOnlySeed()) {
             subnet.ifPresent(valid -> received.offer(new Ack(boot, valid)));
         }
@@ -150,12 +150,13 @@ public final class SubnetSearch {
         if (choice.untilSettled(now) > 0) {
             return Optional.empty();
         }
-        // A network may have appeared on this host since the kernel was read. Then the next step decides, at once.
+        // The choice counts only if this step has read the kernel, because a network may have appeared on this host.
+        // Otherwise the next step reads the kernel and decides, at once.
         readAt = now;
         return reads ? choice.wanted() : Optional.empty();
     }
 
-    /** Returns what keeps this node from a subnet; empty if nothing does. */
+    /** Updates the choice, and returns why this node cannot get a subnet, or "" if nothing prevents it. */
     private String choose(boolean readKernel, long now) {
         try {
             if (readKernel) {
@@ -183,7 +184,7 @@ public final class SubnetSearch {
         }
     }
 
-    /** Hosts that start together cause many steps, and reading the kernel would cost more than the rest of a step. */
+    /** Returns when to read the kernel next. A read in each step would be too costly when many hosts start together. */
     private long nextUseOfKernel() {
         return clock.getAsLong() + STEP.toNanos() + membership.overloadDelay();
     }
@@ -220,27 +221,27 @@ public final class SubnetSearch {
         return mesh.complete() ? choice.exhausted() : "waiting for a seed, which knows the subnets of the other hosts";
     }
 
-    /** See {@link SubnetChoice#overridden}. */
+    /** Returns the reservations for other hosts that end if this node takes the wanted subnet. */
     public List<Held> overridden() {
         return choice.overridden();
     }
 
-    /** Whether no subnet is free. Any thread. */
+    /** Returns whether no subnet is free. Any thread may call it. */
     public boolean isFull() {
         return problem.equals(choice.exhausted());
     }
 
-    /** Whether no seed has answered yet. Any thread. */
+    /** Returns whether no seed has answered yet. Any thread may call it. */
     public boolean isAlone() {
         return alone;
     }
 
-    /** Whether it only waits for objections to the subnet that it wants. Any thread. */
+    /** Returns whether this node has picked a subnet, and only waits for objections. Any thread may call it. */
     public boolean isSettling() {
         return told.isPresent() && problem.isEmpty();
     }
 
-    /** Why this node has no subnet yet. Any thread. */
+    /** Returns a text for the user that says why this node has no subnet yet. Any thread may call it. */
     public String text() {
         Optional<Prefix> wanted = told;
         return wanted.isPresent() && problem.isEmpty() ? "checking that no other host has " + wanted.get() : problem;

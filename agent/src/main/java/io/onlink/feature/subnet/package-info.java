@@ -1,4 +1,4 @@
-/** A host with {@code subnet: auto} chooses its subnet here, and the members answer it. */
+/** Chooses the subnet of a host with {@code subnet: auto}, and answers other hosts that are choosing theirs. */
 @NullMarked
 package io.onlink.feature.subnet;
 

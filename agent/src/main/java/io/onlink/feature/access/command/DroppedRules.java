@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public final class DroppedRules {
     private DroppedRules() {}
 
-    /** Lists the rules, and prints the command that restores them. Throws if the user at a terminal declines. */
+    /** Lists the dropped rules and the command that restores them. Throws if the user at a terminal declines. */
     public static void confirm(Invocation call, Config before, Config after) throws ExitException {
         List<String> dropped = onlyIn(before, after);
         if (dropped.isEmpty()) {
@@ -37,7 +37,7 @@ public final class DroppedRules {
         }
         List<String> words = new ArrayList<>(call.flags());
         if (before.access() != after.access()) {
-            // Without --force, the way to enforce leads through count.
+            // Without --force, 'onlink set' refuses to go from access=off straight to access=enforce.
             words.addAll(before.access() == Config.AccessMode.ENFORCE ? List.of("--force") : List.of());
             words.add("access=" + before.text(Setting.ACCESS));
         }

@@ -17,7 +17,6 @@ import java.util.Optional;
 /** The command {@code onlink bridge} prepares the network of the workloads at boot. */
 public final class BridgeCommand {
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS =
             List.of(new Command("bridge", Command.FOR_UNITS, ALL, BridgeCommand::bridge, """
                         Create the bridge, the access rules and the masquerading.
@@ -30,8 +29,7 @@ public final class BridgeCommand {
     private static int bridge(Invocation call) throws ConfigException, ExitException {
         Config config = BootSettings.read(
                 call.flags(), call.environment(), call.streams().err()::println);
-        // The packet filter rules that limit access from the mesh are installed before the bridge is created, so that
-        // containers and virtual machines never get an unprotected bridge.
+        // The access rules come first, so that workloads never get an unprotected bridge.
         EarlyAccess.write(config);
         call.out().println(EarlyBridge.create(config));
         Optional<EarlyWorkloads> workloads = EarlyWorkloads.read(config.stateDir());

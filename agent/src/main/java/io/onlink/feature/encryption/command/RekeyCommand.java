@@ -12,7 +12,6 @@ import java.util.List;
 /** The command {@code onlink rekey} replaces this host's IPsec keys. */
 public final class RekeyCommand {
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS =
             List.of(new Command("rekey", Command.RARE, PLACE, RekeyCommand::rekey, """
                         Replace this host's IPsec keys now. Does not change the mesh key.
@@ -21,7 +20,7 @@ public final class RekeyCommand {
 
     private RekeyCommand() {}
 
-    /** Succeeds also if the output is lost, because the agent has done its work. */
+    /** Asks the agent for new IPsec keys. A failure to print the answer is no error, because the work is done. */
     private static int rekey(Invocation call) throws ConfigException, ExitException {
         AgentLookup.find(call).rekey().print(call.out());
         return 0;

@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Our rules in firewalld 0.9 or newer: a service in the zone of the underlay, a zone for the mesh's links, and a policy that forwards
- * their packets (firewalld.service(5), firewalld.zone(5), firewalld.policy(5)).
+ * Writes Onlink's rules for firewalld 0.9 or newer: a service in the zone of the underlay, a zone for the mesh's links,
+ * and a policy that forwards their packets (firewalld.service(5), firewalld.zone(5), firewalld.policy(5)).
  *
- * @param zone that of the link with the node IP
+ * @param zone the zone of the link that has the node IP
  */
 record Firewalld(String zone) implements HostFirewall {
     private static final Path HOME = Path.of("/etc/firewalld");
-    /** A reload drops the rules that Podman has added at run time. */
+    /** This shell command reloads firewalld, and then restores Podman's run-time rules, which a reload drops. */
     private static final String RELOAD =
             "firewall-cmd -q --reload && { podman network reload --all >/dev/null 2>&1 || true; }";
 
@@ -40,7 +40,7 @@ record Firewalld(String zone) implements HostFirewall {
         return "firewalld";
     }
 
-    /** A policy covers all zones, and stays when {@link #open} writes our zone again. */
+    /** The command adds a policy, which covers all zones and stays when {@link #open} rewrites Onlink's zone. */
     @Override
     public String onlyFromOneAddress(int port) {
         String policy = "; firewall-cmd --permanent --policy=onlink-metrics";
@@ -50,7 +50,7 @@ record Firewalld(String zone) implements HostFirewall {
                 + " protocol=tcp reject'; firewall-cmd --reload";
     }
 
-    /** The names for our zone. firewalld refuses a link that has another zone already, and would then not start. */
+    /** Returns the link names for Onlink's zone. It skips links of other zones, or firewalld would not start. */
     private static Stream<String> links(Openings needed) {
         return needed.forwarded().stream()
                 .filter(link -> !hasOtherZone(link))
@@ -62,7 +62,10 @@ record Firewalld(String zone) implements HostFirewall {
         return zone.succeeded() && !zone.output().equals("onlink");
     }
 
-    /** Docker adds the bridge to a zone of its own, and fails if another zone has exactly that name. A pattern avoids that. */
+    /**
+     * Returns the pattern {@code name+} for the bridge, unless it would match other links too. Docker adds the bridge
+     * to a zone of its own, and fails if another zone lists exactly that name.
+     */
     private static String bridge(String name) {
         boolean matchesMore = Stream.ofNullable(
                         Path.of("/sys/class/net").toFile().list())
@@ -88,7 +91,7 @@ record Firewalld(String zone) implements HostFirewall {
                         Stream.of("<ingress-zone name=\"onlink\"/>", "<egress-zone name=\"ANY\"/>")));
     }
 
-    /** What this host accepts from the mesh. SSH is open there only if it is open in the zone of the underlay. */
+    /** Returns the XML for the ports that the mesh may reach. SSH is open only if the underlay's zone has it. */
     private Stream<String> inside(Openings needed) {
         List<String> lines = new ArrayList<>();
         needed.inside().forEach(number -> lines.add(port(number + "/udp")));

@@ -11,7 +11,6 @@ import java.util.List;
 /** The command {@code onlink hide-links} keeps network managers away from the mesh's links. */
 public final class HideLinksCommand {
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS =
             List.of(new Command("hide-links", Command.FOR_UNITS, ALL, HideLinksCommand::hideLinks, """
                         Keep network managers away from the links of the mesh.

@@ -11,29 +11,29 @@ import java.util.Optional;
 public interface HostFirewall {
     String name();
 
-    /** What {@link #open} admits, for people. */
+    /** Returns a text for the user that says which packets {@link #open} admits. */
     default String describe(Openings needed) {
         return needed.toString();
     }
 
-    /** Whether it has any rules of ours. */
+    /** Returns whether this firewall has any rules of Onlink, even outdated ones. */
     boolean wasOpened();
 
-    /** Whether it has exactly these rules of ours. */
+    /** Returns whether Onlink's rules in this firewall are exactly the rules for {@code needed}. */
     boolean isOpen(Openings needed) throws ExitException;
 
-    /** Replaces our rules by these, and notes how to take them back. */
+    /** Replaces Onlink's rules by the rules for {@code needed}, and writes the script that removes them again. */
     void open(Openings needed) throws ExitException;
 
-    /** The command that closes an opened TCP port to all but one address. It has the word {@code ADDRESS} in its place. */
+    /** Returns a shell command that limits an open TCP port to one sender, written as {@code ADDRESS}. */
     String onlyFromOneAddress(int port);
 
-    /** The one that runs on this host. {@code underlay} is the link with the node IP, and may be empty. */
+    /** Returns the firewall that runs on this host. {@code underlay} is the link with the node IP, or empty. */
     static Optional<HostFirewall> active(String underlay) {
         return Ufw.active().or(() -> Firewalld.active(underlay));
     }
 
-    /** For a port with metrics that was just opened. */
+    /** Returns the warning for the user that the metrics port, which was just opened, is visible to everyone. */
     default String warning(Listen http) {
         return "warning: port " + http.port()
                 + " shows the names and addresses of all hosts to everyone who reaches this host."
@@ -41,7 +41,7 @@ public interface HostFirewall {
     }
 
     /**
-     * Opens the firewall for these settings, if the flag or the person at the terminal says so.
+     * Opens the firewall for these settings, if {@code flag} is true or the user at the terminal agrees.
      *
      * @param underlay the link with the node IP; may be empty
      * @return whether anything has changed

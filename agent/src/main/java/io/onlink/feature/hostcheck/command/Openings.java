@@ -16,13 +16,13 @@ import java.util.stream.Stream;
 /**
  * What a host's firewall has to accept for the mesh.
  *
- * @param ports such as {@code 5114/tcp}
+ * @param ports the ports on the underlay, such as {@code 5114/tcp}
  * @param protocols IP protocol numbers
  * @param tunnels the links on which packets of peers arrive; a final {@code +} stands for any ending
- * @param forwarded the links whose packets are forwarded: these and the bridge
- * @param inside the UDP ports of packets that arrive on the tunnels: path probes, and those from a relay
+ * @param forwarded the links whose packets are forwarded: the tunnels and the bridge
+ * @param inside the UDP ports of packets that arrive on the tunnels: path probes, and packets from a relay
  * @param services the TCP ports that other hosts reach only through the mesh, because this host is behind shared NAT
- * @param login whether that is true of SSH
+ * @param login whether other hosts also reach SSH only through the mesh
  * @param dns whether the mesh and the workloads reach port 53
  * @param dhcp whether the workloads reach port 67
  */
@@ -70,7 +70,7 @@ public record Openings(
                 Stream.of(Family.values()).filter(config::has).toList());
     }
 
-    /** What either needs. */
+    /** Returns the union of these openings and the other ones. */
     public Openings and(Openings other) {
         return new Openings(
                 both(ports, other.ports),

@@ -18,10 +18,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Our rules in ufw. The ports are an application profile, so they never merge with a rule of the user. ufw's commands cannot express
- * the rest, which is a marked block in after.rules and after6.rules (ufw-framework(8)). Rules of the user come before both.
+ * Writes Onlink's rules for ufw. The ports are an application profile, so they never merge with a rule of the user.
+ * ufw's commands cannot express the other rules, so they are a marked block in after.rules and after6.rules
+ * (ufw-framework(8)). The user's rules come before both.
  *
- * @param limitsOutput whether its default for outgoing packets is not to allow them
+ * @param limitsOutput whether ufw blocks outgoing packets by default
  */
 record Ufw(boolean limitsOutput) implements HostFirewall {
     private static final Path PROFILE = Path.of("/etc/ufw/applications.d/onlink");
@@ -30,7 +31,10 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
     private static final String DHCP = "port 67";
     private static final String REMOVE_BLOCK = "sed -i --follow-symlinks '/^" + BEGIN + "/,/^" + END + "/d' ";
 
-    /** A reload empties ufw's chains while their policy still drops. Until the script ends, this rule accepts what ufw accepts first too. */
+    /**
+     * This shell code accepts established connections until the script ends, as ufw's own first rules do. A reload of
+     * ufw would otherwise drop their packets, because it empties the chains while their policy still drops.
+     */
     private static final String KEEP_CONNECTIONS = """
             connections() {
               for restore in iptables-restore ip6tables-restore; do
@@ -67,7 +71,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
                 + String.join("|", needed.ports()) + "\n";
     }
 
-    /** Empty if the family needs none. Packets between the hosts are always IPv4. */
+    /** Returns the marked block for a family's rules file, or "" if none is needed. The underlay is always IPv4. */
     String block(Openings needed, Family family) {
         String chain = family == Family.IPV4 ? "ufw-after-" : "ufw6-after-";
         List<String> rules = new ArrayList<>();
@@ -77,7 +81,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
                 rules.addAll(nameService(needed, way));
             }
             for (int port : needed.families().contains(family) ? needed.inside() : List.<Integer>of()) {
-                // A relay chooses the port to which the ends of a pair send.
+                // A relay chooses the port to which the ends send, so outgoing packets match by source port.
                 String match = way.equals("output") && port == Device.RELAY_PORT ? "--sport " : "--dport ";
                 for (String link : needed.tunnels()) {
                     rules.add(way + " -" + way.charAt(0) + " " + link + " -p udp " + match + port);
@@ -98,7 +102,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
         return rules.isEmpty()
                 ? ""
                 : rules.stream()
-                        // ufw's own after.rules drop DHCP.
+                        // ufw's own after.rules drop DHCP, so the rule for DHCP is inserted before them.
                         .map(rule -> (rule.endsWith(DHCP) ? "-I " : "-A ") + chain + rule + " -j ACCEPT\n")
                         .collect(Collectors.joining("", BEGIN + "\n*filter\n", "COMMIT\n" + END + "\n"));
     }
@@ -148,11 +152,11 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
                         + " 2>/dev/null\n! command -v ufw >/dev/null || ufw reload");
         HostFiles.update(PROFILE, profile(needed));
         StringBuilder script = new StringBuilder("set -e\n" + REMOVE_BLOCK + files + "\n");
-        // sed ends the last line, if the user's editor has not.
+        // sed adds a final newline to the file, if the user's editor has left it out.
         Stream.of(Family.values())
                 .forEach(family -> script.append("sed -i --follow-symlinks '$a\\' " + rules(family) + "; printf %s "
                         + Problem.word(block(needed, family)) + " >>" + rules(family) + "\n"));
-        // The user may have limited the profile to some addresses.
+        // An existing rule for the profile stays, because the user may have limited it to some addresses.
         script.append(KEEP_CONNECTIONS
                 + "ufw app update Onlink; ufw status | grep Onlink | grep -qv OUT || ufw allow Onlink; "
                 + (limitsOutput ? "ufw allow out Onlink; " : "") + "ufw reload");

@@ -12,7 +12,6 @@ import java.util.Map;
 /** The command {@code onlink kubernetes} runs in the pod's init container. */
 public final class KubernetesCommand {
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS =
             List.of(new Command("kubernetes", Command.FOR_UNITS, List.of(), KubernetesCommand::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * This class keeps the queries that arrive over UDP while dnsmasq restarts, so that no lookup fails.
+ * Holds the DNS queries that arrive over UDP while dnsmasq restarts, so that no lookup fails.
  *
  * <p>With {@code SO_REUSEADDR}, Linux gives a datagram to the socket that was bound last. So the sockets of this class
  * take over from the old dnsmasq, and the new dnsmasq takes over from them. The kernel queues the queries in between.
  * {@link #answer} then passes each query on, and returns the answer. It does not parse either of them.
  */
 final class HeldQueries {
-    /** The unit reads the process ID in this file, so that it does not take this command for another name server. */
+    /** This file has our process ID, so that dnsmasq's unit does not take this command for another name server. */
     private static final Path HOLDER = ResolverFiles.DIRECTORY.resolve("holder");
 
     private static final int PORT = 53;
@@ -36,7 +36,7 @@ final class HeldQueries {
 
     private final List<DatagramChannel> sockets = new ArrayList<>();
 
-    /** Begins to hold the queries to those of these IPv4 addresses at which that is possible. */
+    /** Begins to hold the queries to port 53 of these IPv4 addresses. It skips an address that it cannot bind. */
     HeldQueries(List<String> addresses) throws ExitException {
         HostFiles.writePublic(HOLDER, Long.toString(ProcessHandle.current().pid()));
         for (String address : addresses) {

@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The lookups of {@code onlink doctor}. dnsmasq can run with the right files and still give no answer, and the host may not ask it. */
+/**
+ * Makes the test lookups of {@code onlink doctor}. They find a dnsmasq that runs with the right files but does not
+ * answer, and a host that does not ask dnsmasq.
+ */
 public final class Lookups {
     private Lookups() {}
 
-    /** The first lookup that fails. Call it only while dnsmasq runs. */
+    /** Returns the problem that the first failed lookup shows, if any. Call it only while dnsmasq runs. */
     public static Optional<Problem> problem(Config config) throws ExitException {
         String name = config.nodeName().toLowerCase(Locale.ROOT) + NodeName.DOMAIN;
         String resolver = Network.RESOLVER.toString();

@@ -6,7 +6,7 @@ import io.onlink.feature.names.ResolverFiles;
 import java.util.List;
 import java.util.Optional;
 
-/** This client asks the agent for the names of the hosts. It follows the rules of {@link AgentClient}. */
+/** Asks the agent for the names of the hosts, and checks the answers as {@link AgentClient} requires. */
 public record NamesClient(AgentClient agent) {
     /** Returns the lines for {@code /etc/hosts}. {@code HostsFile.write} leaves out all lines of another form. */
     public List<String> names() throws ExitException {

@@ -12,7 +12,6 @@ import java.util.List;
 /** The command {@code onlink names} writes the files that the agent may not write. */
 public final class NamesCommand {
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS =
             List.of(new Command("names", Command.FOR_UNITS, PLACE, NamesCommand::names, """
                         Update /etc/hosts, dnsmasq and Podman's network. The service runs it.

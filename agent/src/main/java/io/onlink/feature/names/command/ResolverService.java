@@ -34,7 +34,7 @@ public final class ResolverService {
 
     private ResolverService() {}
 
-    /** Why dnsmasq cannot run on this host although the settings ask for it. */
+    /** Returns why dnsmasq cannot run on this host although the settings ask for it, if there is a reason. */
     public static Optional<Problem> obstacle(Config config, boolean service) {
         if (config.dns() && !service) {
             return Optional.of(Code.DNS
@@ -54,14 +54,17 @@ public final class ResolverService {
                 .or(() -> Optional.of(missing.advise("install it")));
     }
 
-    /** The program that listens on port 53 of all addresses. At each start, the unit also checks dnsmasq's own addresses. */
+    /**
+     * Returns the program that listens on port 53 of the wildcard address, if any. The unit checks dnsmasq's own
+     * addresses itself, at each start.
+     */
     private static Optional<String> portHolder() {
         return Optional.of(Programs.step("port-holder"))
                 .filter(Programs.Result::succeeded)
                 .map(Programs.Result::output);
     }
 
-    /** Lets dnsmasq try again after it has left its port to another program. Returns whether it had. */
+    /** Starts dnsmasq again if it has given up port 53 to another program, and returns whether that was the case. */
     public static boolean retry() throws ExitException {
         boolean left = HostFiles.delete(ResolverFiles.PORT_HOLDER);
         if (left) {
@@ -70,7 +73,7 @@ public final class ResolverService {
         return left;
     }
 
-    /** Whether dnsmasq runs with the files of the agent. */
+    /** Returns whether dnsmasq runs, and {@link #apply} has given it the agent's files. */
     public static boolean runs() {
         return Files.exists(ResolverFiles.APPLIED)
                 && Programs.run("systemctl", "-q", "is-active", UNIT).succeeded();
@@ -97,7 +100,7 @@ public final class ResolverService {
             }
             boolean onlyReload = applied.startsWith(files.settingsStamp());
             if (onlyReload) {
-                // Without the stamp of the settings, the agent would ask for a restart of dnsmasq meanwhile.
+                // The stamp of the settings stays during the update, or the agent would ask for a restart of dnsmasq.
                 HostFiles.writePublic(ResolverFiles.APPLIED, files.settingsStamp());
             } else {
                 HostFiles.delete(ResolverFiles.APPLIED);
@@ -116,7 +119,7 @@ public final class ResolverService {
         }
     }
 
-    /** Returns whether dnsmasq has other files than these, and can take these without a restart. */
+    /** Returns whether {@code files} differ from dnsmasq's present files, but need no restart of dnsmasq. */
     public static boolean needsOnlyReload(ResolverFiles files) throws ExitException {
         String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.read(ResolverFiles.APPLIED) : "";
         return applied.startsWith(files.settingsStamp()) && !applied.equals(files.stamp());
@@ -132,7 +135,7 @@ public final class ResolverService {
                     signal();
                 }
             } catch (NoSuchFileException e) {
-                // The agent has not had other addresses since its start.
+                // The addresses of the services have not changed since the agent started.
             } catch (IOException e) {
                 throw ExitException.unavailable("cannot read the agent's file of services: " + IoErrors.text(e));
             }
@@ -154,7 +157,7 @@ public final class ResolverService {
         }
     }
 
-    /** After a failure, the agent reports that dnsmasq does not run. */
+    /** Runs systemctl on dnsmasq's unit. A failure only warns, because the agent reports a stopped dnsmasq. */
     private static void control(String action, PrintStream err) {
         Programs.Result result = Programs.run("systemctl", action, UNIT);
         if (!result.succeeded()) {
@@ -162,7 +165,10 @@ public final class ResolverService {
         }
     }
 
-    /** Stops dnsmasq, and deletes its table and its files. The files go last, because they tell the agent that work is left. */
+    /**
+     * Stops dnsmasq, and deletes its nftables table and its files. The files go last, because they tell the agent that
+     * the removal is unfinished.
+     */
     public static void remove() throws ExitException {
         boolean used = ResolverFiles.exist();
         if (used) {

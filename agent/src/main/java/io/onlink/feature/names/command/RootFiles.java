@@ -12,7 +12,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 
-/** This class writes the files that the agent needs but may not write. It takes only checked values from the agent. */
+/** Writes, as root, the files that the agent needs but may not write. It takes only checked values from the agent. */
 public final class RootFiles {
     private RootFiles() {}
 
@@ -40,7 +40,7 @@ public final class RootFiles {
         writeHosts(new NamesClient(agent).names());
     }
 
-    /** Makes these lines the content of Onlink's block in {@code /etc/hosts}. No lines remove the block. */
+    /** Makes these lines the content of Onlink's block in {@code /etc/hosts}. An empty list removes the block. */
     public static void writeHosts(List<String> lines) throws ExitException {
         try {
             if (!HostsFile.SYSTEM.read().equals(lines)) {

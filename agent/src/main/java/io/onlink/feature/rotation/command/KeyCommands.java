@@ -30,7 +30,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 
-/** {@code onlink key}, {@code remove} and {@code forget}. The agent does the work; this process asks the operator and signs for the authority. */
+/**
+ * Implements {@code onlink key}, {@code remove} and {@code forget}. The agent does the work; this process asks the
+ * operator and signs for the authority.
+ */
 public final class KeyCommands {
     private final Invocation call;
     private final AgentClient agent;
@@ -107,7 +110,10 @@ public final class KeyCommands {
         return call.written(0);
     }
 
-    /** Revokes each node key that the authority has listed for the name. No agent knows the key of an unused invitation. */
+    /**
+     * Revokes each node key that the authority has listed for the name. The agents alone could not do this, because
+     * none of them knows the key of an unused invitation.
+     */
     private void revokeListed(NodeName name, boolean keepKey) throws ConfigException, ExitException {
         if (directory.isEmpty() || !directory.get().keepsList()) {
             return;
@@ -127,7 +133,10 @@ public final class KeyCommands {
         }
     }
 
-    /** Removes the tokens and hosts of a group. Their grants are not listed, so only a new mesh key frees the pool. */
+    /**
+     * Removes the join tokens and hosts of a group. The authority does not list the grants of these hosts, so only a
+     * new mesh key frees the group's pool of subnets.
+     */
     private void removeGroup(String group) throws ConfigException, ExitException {
         if (directory.isEmpty()) {
             throw ExitException.config("remove: only the authority's host of a mesh with grants knows groups. Without"
@@ -213,7 +222,7 @@ public final class KeyCommands {
         var unused = run(KeyJob.forget(listed.id(), approve(listed)));
     }
 
-    /** Runs a job that plans a rotation. If hosts that are gone stop it, the person at the terminal can go on without them. */
+    /** Runs a job that plans a rotation. If gone hosts block it, the user at a terminal may forget them and go on. */
     private KeyJob.Result plan(KeyJob request) throws ExitException {
         KeyJob.Result job = attempt(request);
         if (job.statement().equals(Optional.of(Transcript.HOSTS_ARE_GONE))
@@ -290,7 +299,7 @@ public final class KeyCommands {
         }
     }
 
-    /** A fault of the authority's list must not stop a change of the mesh key. */
+    /** Warns of a fault in the authority's list of grants. Such a fault must not stop a change of the mesh key. */
     private void warnOfList(Exception cause) {
         call.streams().err().println("onlink: warning: this change of the key frees no grant: " + cause.getMessage());
     }

@@ -34,7 +34,6 @@ public final class RotationCommands {
                     After a rotation the key is only in the state directory. Run this before you copy or back up the key file.
                     $ onlink key save"""));
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS = List.of(
             new Command("key", Command.RARE, KEY, """
                         Show or change the keys of the whole mesh.

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** This class gives the code for key rotation and host removal a view of the hosts in the {@link HostRegister}. */
+/** Gives the code for key rotation and host removal a view of the hosts in the {@link HostRegister}. */
 public final class Hosts {
     final HostRegister register;
     final Exclusions exclusions;

@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 /** The command {@code onlink renumber} lets this host choose another subnet. */
 public final class RenumberCommand {
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS =
             List.of(new Command("renumber", Command.RARE, PLACE, RenumberCommand::renumber, """
                         Choose another subnet, if another host has this one's.
@@ -29,7 +28,7 @@ public final class RenumberCommand {
 
     private RenumberCommand() {}
 
-    /** Returns when the agent has its new subnet, because a restart before that would bring the old one back. */
+    /** Asks the agent for a new subnet, and waits for it, because an earlier restart would bring the old one back. */
     private static int renumber(Invocation call) throws ConfigException, ExitException {
         AgentClient agent = AgentLookup.find(call);
         boolean refused = agent.problems().stream()

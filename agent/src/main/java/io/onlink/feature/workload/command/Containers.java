@@ -26,7 +26,7 @@ public final class Containers {
     private static final String FORMAT =
             "container {{.Name}} {{.State.Pid}} {{with index .NetworkSettings.Networks \"onlink\"}}{{or .Gateway .IPv6Gateway}}{{end}} {{json .HostConfig}}";
 
-    /** {@code gateway} is that of the network onlink, or empty outside it. */
+    /** A running container. {@code gateway} is its gateway in the network onlink, or "" if it is not attached. */
     private record Running(String name, String pid, String gateway, boolean usesResolver) {}
 
     private Containers() {}
@@ -56,7 +56,7 @@ public final class Containers {
                 .contains(new Tree(Network.RESOLVER.toString()));
     }
 
-    /** Why the network {@code onlink} cannot go now, and what to do; empty if it can. */
+    /** Returns a message that names the containers in the network {@code onlink}, or nothing if there are none. */
     public static List<String> needNetwork() {
         return named(one -> !one.gateway.isEmpty())
                 .map(names -> "these containers would lose their network: " + names
@@ -64,7 +64,7 @@ public final class Containers {
                 .toList();
     }
 
-    /** The same for the name server. Podman's containers need it only if they name it themselves. */
+    /** Returns messages about the containers that need Onlink's name server. Podman's count only if they name it. */
     public static List<String> needResolver() throws ExitException {
         List<String> reasons = new ArrayList<>();
         if (ResolverFiles.exist()) {
@@ -79,7 +79,7 @@ public final class Containers {
         return reasons;
     }
 
-    /** Returns a note if Docker's containers in the network onlink do not ask dnsmasq. Call it with the setting dns. */
+    /** Returns a note if Docker's containers in the network onlink do not ask dnsmasq. Call it only if dns is on. */
     public static Optional<Problem> missingResolver() throws ExitException {
         if (!DockerNetwork.runs() || !Runtimes.isConnected(ContainerRuntime.DOCKER)) {
             return Optional.empty();
@@ -109,7 +109,10 @@ public final class Containers {
                         + ", and restart Docker and its containers"));
     }
 
-    /** A container in two networks answers through its default route. Strict reverse path filtering (RFC 3704 section 2.2) forbids that. */
+    /**
+     * Returns a note if strict reverse path filtering (RFC 3704 section 2.2) cuts containers off from the mesh. It
+     * affects a container in two networks whose default route is in the other network.
+     */
     public static Optional<Problem> strictFilter() {
         if (Math.max(
                         ProcFiles.read("conf/all/rp_filter").orElse(0),

@@ -20,7 +20,7 @@ final class DockerNetwork {
 
     private DockerNetwork() {}
 
-    /** Through docker.socket, a question would start a Docker that was stopped on purpose. */
+    /** Returns whether Docker runs, without asking it: a request to docker.socket would start a stopped Docker. */
     static boolean runs() {
         return Files.exists(SOCKET)
                 && !Files.isSymbolicLink(SOCKET)
@@ -28,14 +28,14 @@ final class DockerNetwork {
                         || !run("systemctl -q is-active docker.socket").succeeded());
     }
 
-    /** What this template of Docker prints for the network; empty if there is no network. */
+    /** Returns what {@code docker network inspect} prints with this template, or empty if the network is missing. */
     static Optional<String> inspect(String template) {
         return Optional.of(Programs.run("docker", "network", "inspect", "--format", template, Network.NAME))
                 .filter(Programs.Result::succeeded)
                 .map(DockerNetwork::lastLine);
     }
 
-    /** Docker prints its warnings first. */
+    /** Returns the last line of a command's output, because Docker prints its warnings before the result. */
     private static String lastLine(Programs.Result result) {
         return result.output().substring(result.output().lastIndexOf('\n') + 1);
     }
@@ -67,7 +67,7 @@ final class DockerNetwork {
         return advice + "Docker has the network onlink: docker run --network onlink";
     }
 
-    /** Adds the rules that the agent does not keep. Returns a line of advice, or nothing if the agent keeps them. */
+    /** Adds iptables rules that let peers reach containers, and returns advice; or "" if the agent keeps them. */
     private static String acceptPeers(Network network) throws ExitException {
         if (network.forwardRules() && !run("iptables -V").output().contains("legacy")) {
             return "";

@@ -25,7 +25,6 @@ public final class NetworkCommand {
     public static final Option APPLY =
             Option.optional("--apply", "", "Create or update the network instead of printing how.");
 
-    /** The feature adds these commands. */
     public static final List<Command> COMMANDS =
             List.of(new Command("network", Command.CHANGE, with(PLACE, RUNTIME, APPLY), NetworkCommand::network, """
                         Connect Docker, Podman or CNI to the mesh.
@@ -51,7 +50,7 @@ public final class NetworkCommand {
         return call.written(0);
     }
 
-    /** Gives Podman's network the agent's present values. After a failure, the agent asks again. */
+    /** Updates Podman's network with the agent's present values. A failure only warns, because the agent asks again. */
     public static void updatePodman(AgentClient agent, PrintStream err) {
         try {
             if (PodmanNetwork.isMaintained(agent.location())) {

@@ -16,28 +16,29 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The network {@code onlink} of Podman. Podman finds it through a symbolic link, whose target follows the subnet and the MTU.
+ * Maintains the network {@code onlink} of Podman. Podman finds it through a symbolic link to a file that is rewritten
+ * when the subnet or the MTU changes.
  *
- * <p>Podman acts on that target as root. So for the service, the target is a file that {@code onlink names} writes from checked values.
- * Without the service nothing runs that command, and the target is a file of the agent.
+ * <p>Podman acts on that file as root. So with the systemd service, {@code onlink names} writes the file from checked
+ * values. Without the service nothing runs that command, and the link points to a file of the agent.
  */
 public final class PodmanNetwork {
-    /** Exists once Podman has run since the boot. Any command of Podman would create its files. */
+    /** This directory exists once Podman has run since the boot. Asking Podman instead would create its files. */
     static final Path RUN_DIR = Path.of("/run/libpod");
 
     private PodmanNetwork() {}
 
-    /** Whether root has to keep the network current for this agent. */
+    /** Returns whether commands must keep Podman's network up to date for this agent, which runs as the service. */
     public static boolean isMaintained(AgentLocation agent) {
         return agent.isDefault() && Files.exists(ContainerRuntime.PODMAN_UNDO) && Service.isInstalled();
     }
 
-    /** Updates root's copy. A network that the user has deleted or replaced stays as it is. */
+    /** Rewrites the network's file that root owns. A network that the user has deleted or replaced stays as it is. */
     public static void update(Network network) throws ExitException {
         write(ContainerRuntime.podmanFile(network), false);
     }
 
-    /** Lets the containers use the host's name servers again. */
+    /** Removes Onlink's name server from the network, so that the containers use the host's name servers again. */
     public static void dropResolver() throws ExitException {
         if (present().contains(ContainerRuntime.PODMAN_RESOLVER)) {
             write(present().replace(ContainerRuntime.PODMAN_RESOLVER, ""), false);
@@ -49,15 +50,15 @@ public final class PodmanNetwork {
     }
 
     private static void write(String text, boolean create) throws ExitException {
-        // The unit and a command may both get here.
+        // The systemd unit and a user's command may write the file at the same time.
         SettingsLock lock = SettingsLock.take(Path.of("/run/podman.json"), SettingsLock.PATIENCE, System.err);
         try (lock) {
             Optional<Path> target = target();
             boolean linked = target.equals(Optional.of(ContainerRuntime.PODMAN_COPY));
             boolean resolver = text.contains(ContainerRuntime.PODMAN_RESOLVER);
             if (linked && Files.exists(RUN_DIR) && resolver != present().contains(ContainerRuntime.PODMAN_RESOLVER)) {
-                // Podman reads the field only for its first container.
-                // This command writes through the link. Before Podman 4.4, it fails harmlessly.
+                // Podman reads the name server from the file only for its first container, so it is told directly. This
+                // command writes through the symbolic link. Before Podman 4.4, it fails harmlessly.
                 Programs.run(
                         "podman",
                         "network",
@@ -68,7 +69,7 @@ public final class PodmanNetwork {
                 Programs.step("reload-aardvark");
             }
             HostFiles.update(ContainerRuntime.PODMAN_COPY, text);
-            // Version 0.5.0 links to the file of the agent.
+            // A link to the agent's own file, as version 0.5.0 creates it, is replaced too.
             if (linked || create || target.equals(Optional.of(Path.of("/var/lib/onlink/podman.json")))) {
                 noteUndo();
                 HostFiles.link(ContainerRuntime.PODMAN_FILE, ContainerRuntime.PODMAN_COPY);
@@ -97,7 +98,7 @@ public final class PodmanNetwork {
     }
 
     private static void noteUndo() throws ExitException {
-        // Podman needs the file to stop a container, and the link's target goes with the agent's state.
+        // Podman needs the file to stop a container, so the script keeps a copy: the link's target is deleted too.
         Undo.note("podman", """
                 file=%s
                 if [ -d /run/libpod ] && [ -n "$(podman ps -q --filter network=onlink 2>/dev/null)" ]; then

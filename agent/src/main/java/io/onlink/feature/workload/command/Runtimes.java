@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class Runtimes {
     private Runtimes() {}
 
-    /** A check that asks a runtime, and on which no change depends. */
+    /** A check that asks Docker or Podman. It only informs the user, so it may be skipped if they do not answer. */
     public interface Check {
         Optional<Problem> problem() throws ExitException;
     }
@@ -37,14 +37,14 @@ public final class Runtimes {
 
     /** The runtime that this host uses. Docker counts if it runs, and Podman if it is installed. */
     public static Optional<ContainerRuntime> find() {
-        // The package podman-docker makes the socket a link.
+        // The package podman-docker makes Docker's socket a symbolic link to Podman's.
         if (Files.exists(DockerNetwork.SOCKET) && !Files.isSymbolicLink(DockerNetwork.SOCKET)) {
             return Optional.of(ContainerRuntime.DOCKER);
         }
         return Optional.of(ContainerRuntime.PODMAN).filter(any -> Programs.exists("podman"));
     }
 
-    /** Whether a network of our name exists. The user may have created it. */
+    /** Returns whether the runtime has a network named {@code onlink}, even one that the user has created. */
     public static boolean isConnected(ContainerRuntime runtime) {
         return runtime == ContainerRuntime.PODMAN
                 ? Files.exists(ContainerRuntime.PODMAN_FILE)
@@ -62,7 +62,7 @@ public final class Runtimes {
                 : DockerNetwork.connect(network);
     }
 
-    /** A note if the network that a command has created is gone. {@code docker system prune} deletes a network without containers. */
+    /** Returns a note if the network that Onlink has created is gone, as after {@code docker system prune}. */
     public static Optional<Problem> missingNetwork() {
         return Stream.of(ContainerRuntime.DOCKER, ContainerRuntime.PODMAN)
                 .filter(runtime -> Undo.has(runtime.label())
@@ -74,7 +74,7 @@ public final class Runtimes {
                         .run("to create it again", "onlink network " + runtime.label() + " --apply"));
     }
 
-    /** A network that was created without the setting dhcp has the whole subnet. */
+    /** Returns a note if Docker's network was created before dhcp was set, and so can assign the guests' addresses. */
     public static Optional<Problem> rangeProblem(Config config) {
         boolean whole = config.dhcp()
                 && DockerNetwork.runs()

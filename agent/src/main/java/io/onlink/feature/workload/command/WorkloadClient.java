@@ -13,9 +13,9 @@ import io.onlink.feature.workload.NetworkFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** This client asks the agent for the network of the workloads. It follows the rules of {@link AgentClient}. */
+/** Asks the agent for the network of the workloads, and checks the answers as {@link AgentClient} requires. */
 public record WorkloadClient(AgentClient agent) {
-    /** Returns the network, and fails if the agent objects to this runtime. It ignores the script in the answer. */
+    /** Returns the workloads' network, or throws if the agent refuses this runtime. Ignores the agent's script. */
     public Network network(ContainerRuntime runtime) throws ExitException {
         var unused = agent.page("/v1/network/" + runtime.label());
         return network();

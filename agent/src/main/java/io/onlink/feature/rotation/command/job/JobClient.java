@@ -4,7 +4,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.command.client.AgentClient;
 import java.util.UUID;
 
-/** This client starts the jobs of the agent, and reads their reports. It follows the rules of {@link AgentClient}. */
+/** Starts {@link KeyJob}s in the agent, and checks their output as {@link AgentClient} requires. */
 public record JobClient(AgentClient agent) {
     /** Starts a job, and returns its identifier. */
     UUID start(KeyJob job) throws ExitException {

@@ -19,18 +19,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A job for the agent that concerns the mesh key or the members. A change takes two jobs. The first job ends with a statement of what
- * would change, and the second job gets the authority's signature of that statement.
+ * A job for the agent that concerns the mesh key or the members. A change takes two jobs. The first job ends with a
+ * statement of what would change, and the second job gets the authority's signature of that statement.
  *
  * @param words the request, as {@code KeysApi} describes it
- * @param statement the pattern of the statement. The agent must not get a signature for another order than the user has given
+ * @param statement a regular expression that the statement must match, so that the agent cannot get a signature for
+ *     another order than the user has given
  */
 public record KeyJob(String words, String statement) {
     private static final String ROTATION = "rotate .+|" + Transcript.HOSTS_ARE_GONE;
 
     private static final Duration POLL = Duration.ofMillis(50);
 
-    /** A job of the agent has ended with this result. It may have a statement of what is to happen next. */
+    /** The result of a finished job. {@code statement} describes the change that the job has planned, if any. */
     public record Result(UUID id, Optional<String> statement, String error) {
         public Result orThrow() throws ExitException {
             if (!error.isEmpty()) {
@@ -40,7 +41,7 @@ public record KeyJob(String words, String statement) {
         }
     }
 
-    /** A part of a job's report, which has had this number of lines. */
+    /** The part of a job's transcript that one poll has fetched. {@code lines} counts the lines of this part. */
     public record News(
             int lines, List<String> output, List<String> errors, Optional<String> statement, boolean ended) {}
 
@@ -60,19 +61,19 @@ public record KeyJob(String words, String statement) {
         return new KeyJob("describe/" + host + signing(signs), "remove " + Pattern.quote(host.text()) + " .+");
     }
 
-    /** Unless the key is kept, this job also plans the rotation. */
+    /** Returns the job that removes a host. Unless the mesh key is kept, the job also plans the rotation. */
     public static KeyJob remove(NodeName host, boolean keepKey, boolean force, String approval) {
         return new KeyJob(
                 "remove/" + host + (keepKey ? "/keep/" : force ? "/force/" : "/rotate/") + approval,
                 keepKey ? "" : ROTATION);
     }
 
-    /** An agent of 0.5.0 lacks this job. */
+    /** Returns the job that hands a signed removal to the agent. An agent of version 0.5.0 lacks this job. */
     public static KeyJob revoke(Removal removal) {
         return new KeyJob("revoke/" + removal.toString().replace(' ', '/'), "");
     }
 
-    /** Without names, the job lists all hosts that are gone. An agent up to 0.7.0 lacks the job with names. */
+    /** Returns the job that lists the hosts to forget: by default, all gone hosts. Agents up to 0.7.0 take no names. */
     public static KeyJob planForgetting(List<NodeName> hosts, boolean signs) {
         if (hosts.isEmpty()) {
             return new KeyJob("gone" + signing(signs), "forget .+");
