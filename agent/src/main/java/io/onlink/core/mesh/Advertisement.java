@@ -74,7 +74,7 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return !attachment().lans().isEmpty();
     }
 
-    /** Returns whether the node IP belongs to a private network, so that a host in another one may have it too. */
+    /** Returns whether the node is behind NAT, so that a host in another private network may have its node IP too. */
     public boolean hasAmbiguousNodeIp() {
         return attachment().site().nat().isPresent();
     }
@@ -83,29 +83,35 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return features().contains(Feature.EPHEMERAL);
     }
 
-    /** The advertised address. It differs from {@link #nodeIp} on a host behind NAT, and on the others in its private network. */
+    /**
+     * Returns the node's address as seen from outside its private network. For a node behind NAT, that node itself and
+     * its neighbours in the private network have the private address as {@link #nodeIp} instead.
+     */
     public Ipv4 publicIp() {
         return attachment().site().nat().map(Site.Nat::publicIp).orElse(nodeIp());
     }
 
-    /** The address on the node's link. */
+    /** Returns the address on the node's own link. Without NAT, this is the node IP. */
     public Ipv4 privateIp() {
         return attachment().site().nat().map(Site.Nat::privateIp).orElse(nodeIp());
     }
 
-    /** The feature counts only with an address in the range, because peers make that address unreachable. */
+    /**
+     * Returns whether the node is behind shared NAT. Its {@link Feature#BEHIND_SHARED_NAT} counts only with a public
+     * address in {@link Placeholder#RANGE}, because peers make that address unreachable.
+     */
     public boolean isBehindSharedNat() {
         return attachment().site().nat().isPresent()
                 && features().contains(Feature.BEHIND_SHARED_NAT)
                 && Placeholder.RANGE.contains(publicIp());
     }
 
-    /** Whether {@link #nodeIp} is a {@link Placeholder}. The node's neighbours have its private address instead. */
+    /** Returns whether {@link #nodeIp} is a {@link Placeholder}. The node's neighbours see its private address. */
     public boolean hasPlaceholder() {
         return isBehindSharedNat() && nodeIp().equals(publicIp());
     }
 
-    /** The {@link #nodeIp} as the subject of a message about a conflict. */
+    /** Returns the words that name the {@link #nodeIp} in a conflict message, such as "node IP 192.0.2.1". */
     public String describeNodeIp() {
         return hasPlaceholder() ? "the placeholder of " + address() : "node IP " + nodeIp();
     }
@@ -127,14 +133,14 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return attachment().site().nat().isPresent() ? publicIp() : gossipIp();
     }
 
-    /** Whether both come from the same node, perhaps from different runs: same name, node IP and subnets. */
+    /** Returns whether both advertisements have the same name, node IP and subnets. Their runs may differ. */
     public boolean isRunOf(Advertisement other) {
         return name.equals(other.name)
                 && nodeIp().equals(other.nodeIp())
                 && subnets().equals(other.subnets());
     }
 
-    /** Whether this advertisement is from a later run. */
+    /** Returns whether this advertisement is from a later run than {@code other}. */
     public boolean supersedes(Advertisement other) {
         return run.supersedes(other.run);
     }
@@ -159,12 +165,12 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return new Advertisement(name, run, claim.withSubnets(subnets, established), capabilities);
     }
 
-    /** The same with another of the node's {@link Site.Nat} addresses. */
+    /** Returns a copy whose node IP is {@code address}, one of the node's two {@link Site.Nat} addresses. */
     Advertisement at(Ipv4 address) {
         return new Advertisement(name, run, claim.at(address), capabilities);
     }
 
-    /** The same run without subnets, LANs and seniority. */
+    /** Returns a copy that claims and offers nothing: it has no subnets, LANs, instances or seniority. */
     public Advertisement withoutRights() {
         Claim nothing = new Claim(nodeIp(), List.of(), 0, grant(), false, Reservations.NONE);
         Attachment onlySite = new Attachment(List.of(), 0, 0, 0, attachment().site());

@@ -4,14 +4,14 @@ import io.onlink.base.inet.Prefix;
 import java.util.List;
 
 /**
- * What a node says about its links, ports and services. It can change while the node runs.
+ * What a node advertises about its links, ports and services. These values can change while the node runs.
  *
- * @param lans the existing networks that it offers and has a link to, ascending, at most {@value #MAX_LANS}
- * @param mtu of its tunnel, up to 65,535 bytes; 0 if it does not tell
- * @param httpPort at which it serves metrics on its node IP; 0 if it does not, or does not tell
- * @param cluster identifies the Kubernetes cluster of which it is a Node; 0 for none
- * @param site its private network and its addresses behind NAT
- * @param instances of the services that it offers
+ * @param lans the LANs that the node offers and has a link to, ascending, at most {@value #MAX_LANS}
+ * @param mtu the MTU of the node's tunnel, up to 65,535 bytes; 0 if the node does not tell
+ * @param httpPort the port at which the node serves metrics on its node IP; 0 if it does not, or does not tell
+ * @param cluster identifies the Kubernetes cluster in which the host is a Node; 0 for none
+ * @param site the node's private network and its addresses behind NAT
+ * @param instances the instances of the services that the node offers
  */
 public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site, List<Instance> instances) {
     /** The maximum number of LANs of one node. */
@@ -33,7 +33,7 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
         instances = List.copyOf(instances);
     }
 
-    /** The same without these LANs. */
+    /** Returns a copy without the {@code withdrawn} LANs. */
     public Attachment without(List<Prefix> withdrawn) {
         return new Attachment(
                 lans.stream().filter(lan -> !withdrawn.contains(lan)).toList(),
@@ -49,22 +49,22 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
         return new Attachment(lans, mtu, httpPort, id, site, instances);
     }
 
-    /** The same with other instances. */
+    /** Returns a copy that offers {@code others} in place of the present service instances. */
     public Attachment offering(List<Instance> others) {
         return new Attachment(lans, mtu, httpPort, cluster, site, others);
     }
 
-    /** Of a host without services. */
+    /** Creates the attachment of a host that offers no services. */
     public Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site) {
         this(lans, mtu, httpPort, cluster, site, List.of());
     }
 
-    /** Of a host without NAT. */
+    /** Creates the attachment of a host without NAT and without services. */
     public Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster) {
         this(lans, mtu, httpPort, cluster, Site.NONE);
     }
 
-    /** Of a host outside Kubernetes. */
+    /** Creates the attachment of a host outside Kubernetes, without NAT and without services. */
     public Attachment(List<Prefix> lans, int mtu, int httpPort) {
         this(lans, mtu, httpPort, 0);
     }

@@ -5,8 +5,8 @@ import java.util.Set;
 /**
  * The part of an {@link Advertisement} that says what the node offers.
  *
- * @param features what it supports besides plain IPIP
- * @param attachment its LANs, MTU, HTTP port and private network
+ * @param features what the node supports besides plain IPIP
+ * @param attachment the node's LANs, MTU, HTTP port, private network and service instances
  */
 public record Capabilities(Set<Feature> features, Attachment attachment) {
     public Capabilities {

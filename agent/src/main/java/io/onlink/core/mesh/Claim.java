@@ -7,14 +7,15 @@ import io.onlink.core.mesh.grant.GrantToken;
 import java.util.List;
 
 /**
- * The part of an {@link Advertisement} that asks for routes. {@code PeerView} admits or refuses it.
+ * The part of an {@link Advertisement} that asks for routes. {@code PeerView} admits or refuses the claim.
  *
  * @param nodeIp the gateway of the routes to the node. For a neighbour behind the same NAT, this is the private address
- * @param subnets ascending; at most {@value Advertisement#MAX_SUBNETS}, or {@value Advertisement#MAX_SUBNETS_WITH_IPV6} with IPv6
- * @param seniority the lower number has claimed its subnets first; 0 is not ranked yet
+ * @param subnets ascending; at most {@value Advertisement#MAX_SUBNETS}, or {@value Advertisement#MAX_SUBNETS_WITH_IPV6}
+ *     with IPv6
+ * @param seniority a node with a lower number has claimed its subnets earlier; 0 means that it has no rank yet
  * @param grant the authority's permission, not verified yet
  * @param established whether the run has seen the whole mesh and found its name unused
- * @param reservations for nodes that choose their subnet
+ * @param reservations the subnet that the node wants, and its answers to other nodes that choose a subnet
  */
 public record Claim(
         Ipv4 nodeIp,
@@ -54,7 +55,7 @@ public record Claim(
         return new Claim(nodeIp, subnets, seniority, grant, established, others);
     }
 
-    /** Whether the node neither claims nor wants a subnet. A host gives up when another host has its name. */
+    /** Returns whether the node neither claims nor wants a subnet, as happens when another host has its name. */
     public boolean hasGivenUp() {
         return subnets.isEmpty() && reservations.wanted().isEmpty();
     }

@@ -7,64 +7,69 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Something that a node advertises to its peers. Its bit in the advertisement never changes. */
+/** An ability or setting that a node advertises to its peers as one bit. The number of that bit never changes. */
 public enum Feature {
-    /** It accepts packets without a tunnel from peers on the same link. */
+    /** The node accepts packets without a tunnel from peers on the same link. */
     DIRECT(0),
-    /** It accepts IPIP in UDP. */
+    /** The node accepts IPIP in UDP. */
     UDP(1),
-    /** It asks for IPIP in UDP, even where plain IPIP passes. */
+    /** The node asks for IPIP in UDP, even where plain IPIP passes. */
     UDP_ALWAYS(2),
-    /** It has a gre link for each peer that has one too. */
+    /** The node creates a gre link to each peer that also advertises this feature. */
     GRE(3),
-    /** It has a sit link for each peer that has one too. */
+    /** The node creates a sit link to each peer that also advertises this feature. */
     SIT(4),
-    /** It has a vti link for each peer that has one too. */
+    /** The node creates a vti link to each peer that also advertises this feature. */
     VTI(5),
-    /** It understands the messages of the key exchange. */
+    /** The node understands the messages of the IPsec key exchange. */
     KEY_EXCHANGE(6),
-    /** It encrypts by ESP with peers that do so too. A node without it may encrypt by WireGuard. */
+    /** The node encrypts by ESP with peers that do so too. A node without this feature may encrypt by WireGuard. */
     ENCRYPT(7),
-    /** It sends and accepts encrypted packets only. */
+    /** The node sends and accepts encrypted packets only. */
     ENCRYPT_REQUIRED(8),
-    /** It answers requests for its status, and says where it serves metrics. */
+    /** The node answers requests for its status, and says where it serves metrics. */
     REPORTS(9),
-    /** It uses WireGuard with peers that do so too. */
+    /** The node uses WireGuard with peers that also advertise this feature. */
     WIREGUARD(10),
-    /** It passes gossip on for members that do not reach each other, and accepts such gossip. */
+    /** The node passes gossip on for members that do not reach each other, and accepts such gossip. */
     DETOURS(11),
-    /** It talks through a relay with peers that do so too. */
+    /** The node can use a relay to reach peers that also advertise this feature. */
     RELAYED(12),
-    /** It relays for others. */
+    /** The node acts as a relay for other nodes. */
     RELAYS(13),
-    /** It is short-lived: when it loses its routes, others forget it as if it had left. */
+    /** The node is short-lived: when it loses its routes, its peers forget it as if it had left. */
     EPHEMERAL(14),
-    /** It forgets short-lived hosts, and carries out the order of {@code onlink forget}. */
+    /** The node forgets lost short-lived hosts, and carries out the order of {@code onlink forget}. */
     FORGETS(15),
-    /** It accepts IPv6 trials from a separate address for each carrier. */
+    /** The node accepts IPv6 trials from a separate source address for each carrier. */
     TRIAL_SOURCES(16),
-    /** It lowers the MTU of its routes until its probes arrive unfragmented. */
+    /** The node lowers the MTU of its routes until its probes arrive unfragmented. */
     AVOIDS_FRAGMENTS(17),
-    /** It has a bridge with the first host address of the subnet that has its tunnel address. */
+    /** The node has a bridge, at the first host address of the subnet that contains its tunnel address. */
     BRIDGE(18),
-    /** It chooses its subnet, and takes it sooner if all members acknowledge it with frame type 17. */
+    /** The node is choosing its subnet, and takes it sooner if all members send {@code SUBNET_ACK} (frame type 17). */
     AWAITS_ACKNOWLEDGEMENTS(19),
-    /** It probes a peer at once if that peer reports unanswered probes with frame type 18. */
+    /** The node probes a peer at once if that peer reports unanswered probes with frame type 18. */
     CHECKS_BACK(20),
-    /** It is behind shared NAT, and accepts frame type 19. Its advertised address is a placeholder. */
+    /**
+     * The node is behind shared NAT, advertises a {@link Placeholder}, and accepts {@code CALL_BACK} (frame type 19).
+     */
     BEHIND_SHARED_NAT(21),
-    /** It answers hosts behind shared NAT at the source of their packets, and passes on frame types 17 and 18 for them. */
+    /**
+     * The node answers hosts behind shared NAT at the source address of their packets. It also passes on {@code
+     * SUBNET_ACK} and {@code UNANSWERED} (frame types 17 and 18) for those hosts.
+     */
     KNOWS_SHARED_NAT(22),
-    /** A name server at its IPv4 tunnel address answers for its workloads. */
+    /** A name server at the node's IPv4 tunnel address answers for the node's workloads. */
     DNS(23),
-    /** It chooses its subnet, and takes the oldest reserved subnet if no other one is free. */
+    /** The node is choosing its subnet, and takes the oldest reserved subnet if no other subnet is free. */
     KNOWS_RESERVATIONS(24),
-    /** It passes on each removal and each {@code onlink forget} that it learns of. */
+    /** The node passes on each {@code onlink remove} and each {@code onlink forget} that it learns of. */
     PASSES_NEWS(25);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 
-    /** Thousands of nodes have the same features. */
+    /** Caches the decoded sets by their bits, because thousands of nodes have the same features. */
     private static final Map<Integer, Set<Feature>> SETS = new ConcurrentHashMap<>();
 
     private final int mask;
@@ -73,7 +78,7 @@ public enum Feature {
         this.mask = 1 << bit;
     }
 
-    /** The features as the advertisement has them. */
+    /** Returns the bit mask that represents these features in an advertisement. */
     public static int encode(Set<Feature> features) {
         int bits = 0;
         for (Feature feature : features) {
@@ -82,7 +87,7 @@ public enum Feature {
         return bits;
     }
 
-    /** The features of an advertisement. Unknown bits are ignored. */
+    /** Returns the features in the bit mask of an advertisement. Unknown bits are ignored. */
     public static Set<Feature> decode(int bits) {
         return SETS.computeIfAbsent(
                 bits & KNOWN,

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How people and Prometheus address a host. Pages, commands and messages print this value in place of the node IP, which may be a
- * {@link Placeholder}.
+ * The address of a host for people and for Prometheus. Pages, commands and messages print this value in place of the
+ * node IP, which may be a {@link Placeholder}.
  *
- * @param shown the node IP; behind shared NAT, the address on the host's link. Hosts in two homes can have the same one
- * @param service where other members can connect to the host: its node IP, or behind shared NAT its IPv4 tunnel address. Empty while such a
- *     host has no subnet
+ * @param shown the node IP; behind shared NAT, the address on the host's link, which is not unique in the mesh
+ * @param service where other members can connect to the host: its node IP, or behind shared NAT its IPv4 tunnel
+ *     address. Empty while such a host has no subnet
  */
 public record HostAddress(Ipv4 shown, Optional<Ipv4> service, boolean behindNat) {
-    /** In place of an address that is not known, or after one that is only valid there. */
+    /** This text is printed after the private address of a host behind shared NAT, or alone if that is unknown. */
     public static final String BEHIND_NAT = "behind NAT";
 
-    /** Of a host that is reached at this address. */
+    /** Returns the address of a host that other members reach directly at {@code nodeIp}. */
     public static HostAddress of(Ipv4 nodeIp) {
         return new HostAddress(nodeIp, Optional.of(nodeIp), false);
     }
@@ -37,7 +37,7 @@ public record HostAddress(Ipv4 shown, Optional<Ipv4> service, boolean behindNat)
         return service.orElse(shown);
     }
 
-    /** Such as {@code 192.0.2.11} or {@code 192.168.1.10 behind NAT}. */
+    /** Returns a text such as {@code 192.0.2.11} or {@code 192.168.1.10 behind NAT}. */
     @Override
     public String toString() {
         return behindNat ? shown + " " + BEHIND_NAT : shown.toString();

@@ -7,27 +7,27 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node key in an advertisement.
+ * The part of an advertisement that proves its sender: the node key, and the bytes that this key has signed.
  *
  * @param revision grows with each advertisement of a run
  * @param gossipIp where the node's gossip listens; 0.0.0.0 for its node IP
- * @param encoded the advertisement as it was received, with its signature at the end; empty if it has none. It does not count for
- *     {@link #equals}
+ * @param encoded the advertisement as it was received, with its signature at the end; empty if it has no signature.
+ *     {@link #equals} ignores these bytes
  */
 @SuppressWarnings("ArrayRecordComponent") // neither compared nor changed
 public record Identity(NodeKey key, long revision, Ipv4 gossipIp, byte[] encoded) {
-    /** Length of the field with the signature, in bytes. */
+    /** The length in bytes of the signature field that ends an encoded advertisement, with its tag and length. */
     public static final int SIGNATURE_FIELD = 3 + NodeKey.SIGNATURE;
 
-    /** Tag and length of that field. With another length, the signature's own bytes would be read as fields. */
+    /** The tag and length of the signature field. Another length would make the signature's bytes parse as fields. */
     private static final byte[] HEAD = {(byte) 0xba, 0x01, NodeKey.SIGNATURE};
 
-    /** Without a signature. */
+    /** Creates an identity without a signature. */
     public Identity(NodeKey key, long revision, Ipv4 gossipIp) {
         this(key, revision, gossipIp, new byte[0]);
     }
 
-    /** Whether the key has signed the advertisement. It takes about 0.1 ms. */
+    /** Returns whether {@link #key} has signed the advertisement. The check takes about 0.1 ms. */
     public boolean isSigned() {
         int length = encoded.length;
         return length > SIGNATURE_FIELD

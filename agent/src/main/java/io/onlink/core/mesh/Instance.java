@@ -6,25 +6,26 @@ import io.onlink.base.inet.ServiceNames;
 import java.util.List;
 
 /**
- * A container or program that offers a service. The constructor throws an {@link IllegalArgumentException} for an invalid name.
+ * A container or program that offers a service. The constructor throws an {@link IllegalArgumentException} for an
+ * invalid name.
  *
- * @param service see {@link ServiceNames#isName}
+ * @param service the name of the service, which must pass {@link ServiceNames#isName}
  * @param addresses at most one of each family, IPv4 first
  */
 public record Instance(String service, List<Ip> addresses, Role role) {
     /** The role tells the peers how to treat the instance. */
     public enum Role {
-        /** The instance is one of any number. */
+        /** The instance is one of any number that serve the service together. */
         REPLICA,
-        /** It counts like a replica, but has the service's name as an alias, which suggests that it is the only one. */
+        /** A replica that has the service's name as an alias, which suggests that it is the only instance. */
         ALIAS,
-        /** It is the one instance of a single service that is in the answers. */
+        /** The service allows only one active instance, and this is the instance that DNS answers with. */
         SINGLE,
-        /** It serves a single service, but its host has not heard the peers, so it loses against {@link #SINGLE}. */
+        /** The instance acts as {@link #SINGLE}, but its host has not heard the peers, so a real SINGLE wins. */
         PRESUMED,
-        /** It waits until no other instance serves its single service. */
+        /** The service allows only one active instance, and this instance waits until no other is active. */
         STANDBY,
-        /** {@code onlink drain} or a shutdown has taken it out of the answers. */
+        /** {@code onlink drain} or a shutdown has taken the instance out of the DNS answers. */
         DRAINED;
 
         /** Returns whether DNS must leave out an instance with this role. */
@@ -32,7 +33,7 @@ public record Instance(String service, List<Ip> addresses, Role role) {
             return this == STANDBY || this == DRAINED;
         }
 
-        /** Returns whether an instance with this role claims to be the only one in the answers. */
+        /** Returns whether an instance with this role claims to be the only one in the DNS answers. */
         public boolean servesAlone() {
             return this == SINGLE || this == PRESUMED;
         }
@@ -55,7 +56,7 @@ public record Instance(String service, List<Ip> addresses, Role role) {
         addresses = List.copyOf(addresses);
     }
 
-    /** The same with only its addresses in these subnets. It may have none then. */
+    /** Returns a copy with only the addresses that lie in {@code subnets}. The copy may have no address. */
     public Instance within(List<Prefix> subnets) {
         return new Instance(
                 service,

@@ -8,10 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A snapshot has everything that gossip knows about the members at one time. A boot id identifies one run of an agent.
+ * Everything that gossip knows about the members at one time.
  *
- * @param alive the advertisements of all other members that gossip considers alive or only suspects of failure; several
- *     members may have the same name
+ * @param alive the advertisements of all other members that are alive or suspect; several may have the same name
  * @param left the boot ids of the members that have announced that they leave the mesh
  * @param malformed the members whose advertisement could not be decoded
  * @param complete whether another member has sent its complete member list, or there is no other seed to ask
@@ -40,16 +39,16 @@ public record MembershipSnapshot(
     }
 
     /**
-     * Returns whether the sender of the advertisement {@code advert} has announced that it leaves the mesh. A sender
-     * with its own key pair (node key) must also have proven that the announcement is authentic.
+     * Returns whether the sender of {@code advert} has announced that it leaves the mesh. A sender with a node key must
+     * also have proven that the announcement is authentic.
      */
     public boolean provesLeave(Advertisement advert) {
         return provesLeave(advert.boot(), advert.key());
     }
 
     /**
-     * Returns whether the agent process with the id {@code boot} has announced that it leaves the mesh. If the agent
-     * has a public key ({@code key}), it must also have revealed the secret from which that id is derived.
+     * Returns whether the run {@code boot} has announced that it leaves the mesh. A run with a node key must also have
+     * revealed its leave token, the secret from which its boot id is derived.
      */
     public boolean provesLeave(long boot, Optional<NodeKey> key) {
         if (!left.contains(boot)) {
@@ -59,7 +58,7 @@ public record MembershipSnapshot(
     }
 
     /**
-     * This member has sent an advertisement that cannot be decoded.
+     * A member whose advertisement cannot be decoded.
      *
      * @param member gossip's name for the member, printable and at most 128 characters
      * @param reason what is wrong with the advertisement

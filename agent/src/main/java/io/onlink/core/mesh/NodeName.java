@@ -11,17 +11,19 @@ public final class NodeName implements Comparable<NodeName> {
     /** Longest name, in characters: a DNS label (RFC 1035 section 2.3.4). */
     public static final int MAX_LENGTH = 63;
 
-    /** The ending with which other programs resolve a name. */
+    /** The DNS suffix that other programs append to a node's name to resolve it. */
     public static final String DOMAIN = ServiceNames.DOMAIN;
 
     private final String text;
 
-    /** Names are hash keys in every pass, and reading the text is a cache miss. */
+    /**
+     * The hash code is cached, because every pass uses names as hash keys, and reading the text misses the CPU cache.
+     */
     private final int hash;
 
     /**
      * @param text 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}, safe in logs and metric labels
-     * @throws IllegalArgumentException with a message for people
+     * @throws IllegalArgumentException if the text is invalid, with a message for the user
      */
     public NodeName(String text) {
         if (text.isEmpty() || text.length() > MAX_LENGTH || !text.chars().allMatch(NodeName::allowed)) {
@@ -29,7 +31,7 @@ public final class NodeName implements Comparable<NodeName> {
                     + " characters of A-Z a-z 0-9 . _ - , not '" + printable(text) + "'");
         }
         this.text = text;
-        // Numbered names would form long runs in Map.copyOf.
+        // Spread the hashes of names such as node1 and node2, which would cluster in the table of Map.copyOf.
         this.hash = text.hashCode() * 0x9e3779b9;
     }
 
@@ -42,7 +44,10 @@ public final class NodeName implements Comparable<NodeName> {
         return text.split("\\.", 2)[0];
     }
 
-    /** The names that a person can mean by the word: that name, with or without {@link #DOMAIN}, or else all with that first label. */
+    /**
+     * Returns the names that a user can mean by {@code word}. That is the name that equals the word, with or without
+     * {@link #DOMAIN}. If there is none, the result has all names whose first label is the word.
+     */
     public static List<NodeName> called(String word, Collection<NodeName> names) {
         List<NodeName> exact = names.stream()
                 .filter(name -> word.equals(name.text) || word.equals(name.text + DOMAIN))
@@ -90,7 +95,7 @@ public final class NodeName implements Comparable<NodeName> {
         return text;
     }
 
-    /** The command that gives a host with this name and address a name of its own. */
+    /** Returns the command that makes a duplicate name unique, by appending the host's {@code address} to it. */
     public String renaming(Ipv4 address) {
         String end = "-" + address.toString().replace('.', '-');
         String label = firstLabel();

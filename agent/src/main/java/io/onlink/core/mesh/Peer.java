@@ -13,13 +13,12 @@ import java.util.stream.Stream;
 /**
  * Another node with at least one accepted subnet, to which this host has routes.
  *
- * @param name its name
- * @param nodeIp the gateway of its routes
+ * @param nodeIp the gateway of the routes to the peer
  * @param subnets the accepted subnets, ascending, not empty
- * @param mtu path MTU through the tunnel, in bytes; 0 for the tunnel's own MTU
- * @param features what it advertises
- * @param tunnelMtu the MTU of its own tunnel in bytes; 0 if it does not tell
- * @param lanRoutes the destinations by which this host routes {@code Lan}s to it
+ * @param mtu the path MTU through the tunnel, in bytes; 0 for the tunnel's own MTU
+ * @param features the features that the peer advertises
+ * @param tunnelMtu the MTU of the peer's own tunnel in bytes; 0 if the peer does not tell
+ * @param lanRoutes the destinations of this host's routes to the LANs whose gateway the peer is
  */
 public record Peer(
         NodeName name,
@@ -30,12 +29,12 @@ public record Peer(
         int tunnelMtu,
         List<Prefix> lanRoutes,
         SharedNat nat) {
-    /** A peer with the tunnel's own MTU and no features. */
+    /** Creates a peer that has no features, and whose path MTU is the tunnel's own MTU. */
     public Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets) {
         this(name, nodeIp, subnets, 0, Set.of());
     }
 
-    /** A peer without an {@link Attachment}. */
+    /** Creates a peer without LAN routes and shared NAT, whose own tunnel MTU is unknown. */
     public Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets, int mtu, Set<Feature> features) {
         this(name, nodeIp, subnets, mtu, features, 0, List.of(), SharedNat.NONE);
     }
@@ -59,24 +58,24 @@ public record Peer(
                 SharedNat.between(self, advert));
     }
 
-    /** A neighbour counts as not behind NAT, because this host reaches it at its private address. */
+    /** Returns the peer's address for display. A peer in this host's private network does not count as behind NAT. */
     public HostAddress hostAddress() {
         return nat.there().map(ip -> HostAddress.behindNat(ip, subnets)).orElseGet(() -> HostAddress.of(nodeIp));
     }
 
-    /** See {@link Advertisement#describeNodeIp}. */
+    /** Returns the words that name the {@link #nodeIp} in a conflict message, such as "node IP 192.0.2.1". */
     public String describeNodeIp() {
         return nat.there().isPresent() ? "the placeholder of " + hostAddress() : "node IP " + nodeIp;
     }
 
-    /** What becomes of packets to its {@link #nodeIp}, for a person who has found that address in a route. */
+    /** Returns a text that tells a user whose address {@link #nodeIp} is, and what happens to packets sent to it. */
     public String explainNodeIp() {
         return nat.there().isPresent()
                 ? "the placeholder of " + name + ", which is behind NAT: packets to it are refused"
                 : "the node IP of " + name + ": packets to it do not use the tunnel";
     }
 
-    /** The destinations of all routes to it. They are also the sources that it may send from. */
+    /** Returns the destinations of all routes to the peer. They are also the sources that the peer may send from. */
     public List<Prefix> destinations() {
         return lanRoutes.isEmpty()
                 ? subnets
@@ -84,9 +83,10 @@ public record Peer(
     }
 
     /**
-     * The address at which the host itself answers: that of its bridge, or else that of its tunnel. It is always in one of its subnets.
+     * Returns the address at which the peer's host itself answers: its bridge address, or else its tunnel address. The
+     * address is always in one of the peer's subnets.
      *
-     * @param isProbed says which of several subnets has the tunnel address
+     * @param isProbed tests whether probes go to this tunnel address; it selects among several subnets of the family
      */
     public Optional<Ip> address(Family family, Predicate<Ip> isProbed) {
         Prefix chosen = null;
@@ -99,12 +99,12 @@ public record Peer(
                 .map(subnet -> features.contains(Feature.BRIDGE) ? subnet.firstHost() : subnet.tunnelAddress());
     }
 
-    /** The same peer with another path MTU. */
+    /** Returns a copy with another path MTU. */
     public Peer withMtu(int bytes) {
         return bytes == mtu ? this : new Peer(name, nodeIp, subnets, bytes, features, tunnelMtu, lanRoutes, nat);
     }
 
-    /** The same peer with other subnets, and with the LAN routes of their families only. */
+    /** Returns a copy with other subnets. The copy keeps only the LAN routes of the families of those subnets. */
     public Peer withSubnets(List<Prefix> others) {
         return others.equals(subnets) ? this : with(others, lanRoutes);
     }

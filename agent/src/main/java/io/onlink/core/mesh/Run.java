@@ -43,7 +43,8 @@ public record Run(long boot, long generation, int gossipPort, String version, Op
     }
 
     /**
-     * Whether an advertisement of this run may replace the other advertisement. An equal revision may, because an earlier release
+     * Returns whether the advertisement with this run may replace the one with {@code other}: it is from a later run,
+     * or from the same run with at least the same revision. An equal revision is allowed, because an earlier release
      * stores an advertisement without the parts that it does not know.
      */
     public boolean follows(Run other) {

@@ -4,25 +4,25 @@ import io.onlink.base.inet.Ipv4;
 import java.util.Optional;
 
 /**
- * The shared NAT between this host and a peer.
+ * Says whether shared NAT lies between this host and a peer, and whether the pair needs a relay because of that.
  *
- * @param here whether this host is behind it
- * @param there the peer's private address, if the peer is behind it. Its node IP is then a {@link Placeholder}
+ * @param here whether this host is behind shared NAT, and the peer is outside its private network
+ * @param there the peer's private address, if the peer is behind shared NAT and its node IP is a {@link Placeholder}
  * @param needsRelay whether neither host can open a path to the other
- * @param expectsRelay whether a relay is no fault. That is also so if the host outside has only a private address
- * @param beside whether both name the same private network, and one of them is behind shared NAT. No NAT is between them then, unless that
- *     host has moved
+ * @param expectsRelay whether a relay is normal for the pair: it needs one, or the outside host has a private address
+ * @param beside whether both hosts name the same private network, and one of them is behind shared NAT. No NAT is
+ *     between them then, unless that host has moved
  */
 public record SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, boolean expectsRelay, boolean beside) {
     public static final SharedNat NONE = new SharedNat(false, Optional.empty(), false, false);
     public static final SharedNat BESIDE = new SharedNat(false, Optional.empty(), false, false, true);
 
-    /** Of hosts that are no such neighbours. */
+    /** Creates the value for two hosts that are not {@link #beside} each other in one private network. */
     public SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, boolean expectsRelay) {
         this(here, there, needsRelay, expectsRelay, false);
     }
 
-    /** The peer's claim must be {@link Site#localize localized}. */
+    /** Returns the shared NAT between this host and a peer. {@code advert} must be {@link Site#localize localized}. */
     public static SharedNat between(Advertisement self, Advertisement advert) {
         boolean here = self.isBehindSharedNat()
                 && !self.attachment().site().isNear(advert.attachment().site());
@@ -38,7 +38,7 @@ public record SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, 
                 needsRelay || (here ? advert : self).publicIp().isPrivate());
     }
 
-    /** Whether there is any. Only WireGuard passes it. */
+    /** Returns whether shared NAT lies between the two hosts. Only WireGuard passes such NAT. */
     public boolean separates() {
         return here || there.isPresent();
     }

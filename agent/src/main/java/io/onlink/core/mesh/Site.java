@@ -4,16 +4,16 @@ import io.onlink.base.inet.Ipv4;
 import java.util.Optional;
 
 /**
- * Where a node is, if there is NAT between it and others.
+ * The private network that a node is in, and the node's addresses on both sides of its NAT.
  *
- * @param network the name of its private network, up to {@value #MAX_NAME} characters; empty for none
- * @param nat its two addresses, if it is behind NAT
+ * @param network the name of the private network, up to {@value #MAX_NAME} characters; empty for none
+ * @param nat the node's private and public address, if the node is behind NAT
  */
 public record Site(String network, Optional<Nat> nat) {
     public static final int MAX_NAME = 15;
     public static final Site NONE = new Site("", Optional.empty());
 
-    /** @param privateIp on its link */
+    /** The two addresses of a node behind NAT: the private one on its link, and the public one that it advertises. */
     public record Nat(Ipv4 privateIp, Ipv4 publicIp) {
         public Nat {
             if (!privateIp.isUnicast() || !publicIp.isUnicast()) {
@@ -28,9 +28,7 @@ public record Site(String network, Optional<Nat> nat) {
         }
     }
 
-    /**
-     * Another node's claim as a node at this site uses it: its node IP is the address at which this one reaches it.
-     */
+    /** Returns {@code advert} with its node IP set to the address at which a node at this site reaches the sender. */
     public Advertisement localize(Advertisement advert) {
         Site other = advert.attachment().site();
         if (other.nat.isEmpty()) {
@@ -40,7 +38,7 @@ public record Site(String network, Optional<Nat> nat) {
         return advert.at(isNear(other) ? addresses.privateIp : addresses.publicIp);
     }
 
-    /** Whether the other site is in the same private network, or is that of this host. */
+    /** Returns whether both sites name the same private network, or have the same two NAT addresses. */
     boolean isNear(Site other) {
         return (!network.isEmpty() && network.equals(other.network)) || (nat.isPresent() && nat.equals(other.nat));
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * This record lets code without file I/O read and save a list that survives a restart of the agent.
+ * Lets code without file I/O read and save a list that survives a restart of the agent.
  *
  * @param last the list that the agent's previous run has saved
  * @param keep saves a new list for the agent's next run, without blocking the caller

@@ -1,4 +1,4 @@
-/** What a node advertises, and what a peer is. Values only. */
+/** The values that describe what a node advertises, and what a peer is. */
 @NullMarked
 package io.onlink.core.mesh;
 

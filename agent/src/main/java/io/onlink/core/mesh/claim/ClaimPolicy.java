@@ -44,10 +44,11 @@ public record ClaimPolicy(
         List<Prefix> accepted();
 
         /**
-         * Returns the view with the routes to those networks.
+         * Returns {@code view} with the routes to the networks outside the overlay added.
          *
          * @param adverts the advertisements of all hosts, this one included
-         * @param advertised see {@code MemberTable.advertised}
+         * @param advertised gives an advertisement the rank that counts among gateways; see {@code
+         *     MemberTable.advertised}
          */
         PeerView add(
                 PeerView view,
@@ -61,7 +62,7 @@ public record ClaimPolicy(
         return approver.isPresent() && approver.get().namesKey(advert);
     }
 
-    /** Why a claim is invalid by itself, whatever others claim; empty if it is valid. */
+    /** Returns why a claim is invalid by itself, whatever other hosts claim; empty if the claim is valid. */
     public Optional<Rejection> refuse(Advertisement advert) {
         if (!isValid(advert.generation()) || !isValid(advert.seniority())) {
             return refused(advert, Reason.OVERFLOW, "its generation or seniority is not 0 to " + MAX_COUNT);

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which live host keeps a name that several hosts use. The result depends on the set of advertisements only, so every node
- * gets the same.
+ * Decides which live host keeps a name that several hosts use. The result depends only on the set of advertisements, so
+ * every node gets the same result.
  *
- * <p>The established host keeps it: one that has seen the whole mesh without another host of its name. If there are several,
- * because a network fault had parted them, or none, the one that claims subnets goes first, then the older claim, then the
- * lower node IP.
+ * <p>An established host keeps the name. That is a host that has seen the whole mesh without another host of its name.
+ * There may be none, or several after a network fault has parted them. Then a host that claims subnets wins, then the
+ * older claim, then the lower node IP.
  *
  * @param keepers for each name, the advertisement that counts
  * @param others the advertisements of the other hosts, in order of name and node IP

@@ -12,11 +12,11 @@ import java.util.List;
 public record Lan(Prefix prefix, List<NodeName> gateways, Use use) {
     /** What this host does with a LAN. */
     public enum Use {
-        /** It has routes through the gateway. */
+        /** This host routes to the LAN through its gateway. */
         ROUTED,
-        /** It is on that network itself, or on one with the same addresses. */
+        /** This host is on the LAN itself, or on a network with the same addresses. */
         CONNECTED,
-        /** A network of this host is a part of the LAN, so it gets no route. */
+        /** A network of this host is a part of the LAN, so the LAN gets no route. */
         COVERS_LOCAL,
         /** The LAN is outside {@code accept-lans}. */
         NOT_ACCEPTED,

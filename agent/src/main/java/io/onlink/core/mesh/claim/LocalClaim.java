@@ -15,23 +15,26 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * This node's own advertisement.
+ * Keeps this node's own advertisement up to date.
  *
- * <p>Its generation is kept above that of former runs, and its seniority records when this node claimed its subnets
- * relative to other nodes. While another host keeps the name of a new node, that claims no subnets.
+ * <p>The generation is kept above that of earlier runs. The seniority records when this node claimed its subnets,
+ * relative to other nodes. A new node claims no subnets while another host keeps its name.
  */
 public final class LocalClaim {
     /** How long a new host still gives way to another one with its name. Both may have joined at the same moment. */
     public static final Duration TRIAL = Duration.ofMinutes(1);
 
-    /** A node with a key follows no higher generation. At the highest one, its runs could not be told from replays. */
+    /**
+     * A node with a node key does not raise its generation above that of a run at or beyond this limit. If it reached
+     * the highest generation, peers could not tell its runs from replays.
+     */
     private static final long MAX_FOLLOWED = 1L << 40;
 
     private final ClaimPolicy rules;
     private final List<Prefix> subnets;
     private Advertisement now;
 
-    /** Whether it keeps its subnets if another host uses its name. Peers tell the two apart by their node keys. */
+    /** Whether this node keeps its subnets if another host uses its name. Peers tell the two apart by node key. */
     private boolean keepsName;
 
     /** Advertisements of this node's former runs that gossip still has. */
@@ -40,7 +43,7 @@ public final class LocalClaim {
     /** Other live hosts with this node's name. */
     private List<Advertisement> namesakes = List.of();
 
-    /** Those of them that do not count yet. */
+    /** The {@link #namesakes} that appeared too recently to count; see {@link RecentDuplicates}. */
     private List<Advertisement> recent = List.of();
 
     public LocalClaim(Advertisement first, ClaimPolicy rules) {
@@ -50,22 +53,22 @@ public final class LocalClaim {
         this.keepsName = first.key().isPresent() && first.seniority() != 0;
     }
 
-    /** {@link #TRIAL} is over. */
+    /** Notes that {@link #TRIAL} is over. An established node with a node key then defends its name. */
     public void keepName() {
         keepsName |= now.key().isPresent() && now.established();
     }
 
-    /** What the other nodes are told. */
+    /** Returns the advertisement that the other nodes are told at present. */
     public Advertisement now() {
         return now;
     }
 
-    /** What this host has, whether or not it may claim it now. */
+    /** Returns the advertisement with all of this host's subnets, even if the host may not claim them at present. */
     public Advertisement local() {
         return now.claiming(subnets, now.established());
     }
 
-    /** The address of the host that has or may have this node's name; empty if this node has it. */
+    /** Returns the address of another host that has or may have this node's name; empty if this node keeps the name. */
     public Optional<HostAddress> nameUsedBy() {
         Advertisement keeper = nameKeeper();
         if (!keeper.nodeIp().equals(now.nodeIp())) {
@@ -79,10 +82,11 @@ public final class LocalClaim {
     }
 
     /**
-     * The snapshot without former runs of this node, that is members with its name and node IP. They are remembered for
-     * {@link #reconsider}. As members they would be wrong: their host always answers, even if this host is isolated.
+     * Returns the snapshot without this node's earlier runs, which are the members with its name and node IP. They are
+     * remembered for {@link #reconsider}. They must not count as peers, because their host always answers, even if this
+     * host is isolated.
      *
-     * @param recent members that do not count yet ({@link RecentDuplicates}); the result is without them too
+     * @param recent members that do not count yet ({@link RecentDuplicates}); the result omits them too
      */
     public MembershipSnapshot others(MembershipSnapshot news, Collection<Advertisement> recent) {
         List<Advertisement> sameName = news.alive().stream()
@@ -110,14 +114,15 @@ public final class LocalClaim {
     }
 
     /**
-     * Updates generation, seniority and the claim. The generation becomes higher than that of every former run, and of every
-     * other host that uses this node's name wrongly: agents of version 0.1.0 believe the highest. A claim without seniority
-     * takes that of a former run with the same subnets, or one more than all others as soon as they are known.
+     * Updates the generation, the seniority and the claimed subnets. The generation becomes higher than that of every
+     * earlier run, and of every other host that uses this node's name wrongly, because agents of version 0.1.0 believe
+     * the highest. A claim without seniority takes that of an earlier run with the same subnets. Otherwise it ranks
+     * after all other members as soon as they are known.
      *
-     * <p>Both stop at {@link ClaimPolicy#MAX_COUNT}, because other nodes refuse anything above. Two claims with the same
-     * seniority are ordered by name.
+     * <p>Generation and seniority stop at {@link ClaimPolicy#MAX_COUNT}, because other nodes refuse anything above. Two
+     * claims with the same seniority are ordered by name.
      *
-     * @param others members with valid claims; an invalid one must not influence this node
+     * @param others members with valid claims; an invalid claim must not influence this node
      * @param complete whether all members are known
      * @return whether the advertisement has changed and needs to be sent
      */
@@ -149,7 +154,7 @@ public final class LocalClaim {
     }
 
     /**
-     * Answers nodes that choose their subnet.
+     * Advertises the {@code held} subnets, to tell the nodes that are choosing a subnet that these have an owner.
      *
      * @return whether the advertisement has changed and needs to be sent
      */
@@ -160,7 +165,7 @@ public final class LocalClaim {
     }
 
     /**
-     * Follows this host's links.
+     * Puts this host's current {@link Attachment} into the advertisement.
      *
      * @return whether the advertisement has changed and needs to be sent
      */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** This index finds the peer that has a subnet, or a part of it. */
+/** An index that finds the peer that owns a subnet, or a part of it. */
 public final class OwnedSubnets {
     private final NavigableMap<Prefix, NodeName> owners = new TreeMap<>();
 

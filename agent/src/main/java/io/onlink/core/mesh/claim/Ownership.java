@@ -20,11 +20,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node owns which subnet. It depends on the mesh's rules and the set of claims only, so every node gets the same result.
+ * Decides which node owns which subnet. The result depends only on the mesh's rules and the set of claims, so every
+ * node gets the same result.
  *
- * <p>Of several claims under one name, one counts ({@link DuplicateNames}). Claims are then handled by seniority, those without one last, and
- * by name if it is equal. The first claim to an address keeps it, whether as a node IP or as part of a subnet. So a newer
- * claim can neither take over a subnet, nor split or cover it, nor make it unusable by placing a node IP in it.
+ * <p>Of several claims under one name, only one counts ({@link DuplicateNames}). Claims are then handled by seniority,
+ * and by name if that is equal. Claims without seniority come last. The first claim to an address keeps it, whether as
+ * a node IP or as part of a subnet. So a newer claim can neither take over a subnet, nor split or cover it, nor make it
+ * unusable by placing a node IP in it.
  *
  * @param owners the nodes with a valid node IP, and the subnets that each owns, perhaps none; ordered by name
  * @param rejections the claims, or parts of claims, that lost or are invalid
@@ -36,9 +38,9 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
     };
 
     /**
-     * Decides about all claims.
+     * Decides which of the claims in {@code adverts} win.
      *
-     * @param self this node; the owners do not depend on it
+     * @param self this node's advertisement; it does not influence who owns what
      */
     public static Ownership of(ClaimPolicy rules, Collection<Advertisement> adverts, Advertisement self) {
         return new Contest(rules, self).decide(adverts);
@@ -120,7 +122,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
             if (!isInOverlay(subnet)) {
                 return reject(advert, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is not inside " + rules.overlay());
             }
-            // Agents of version 0.1.0 have no such rule for IPv4, and all nodes must agree on the owners.
+            // Only IPv6 must be unicast: version 0.1.0 has no such rule for IPv4, and all nodes must agree on owners.
             if (subnet.family() == Family.IPV6 && !subnet.base().isUnicast()) {
                 return reject(advert, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is neither unique local nor global");
             }
@@ -154,7 +156,10 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
             return owned.getKey() + ", which " + owned.getValue() + " claimed first";
         }
 
-        /** Owned subnets never overlap each other, so only the neighbours in order can overlap a new one. */
+        /**
+         * Returns an owned subnet that overlaps {@code subnet}, or null. Owned subnets are disjoint, so only the two
+         * entries next to {@code subnet} in the sorted map need to be checked.
+         */
         private Map.@Nullable Entry<Prefix, NodeName> overlapping(Prefix subnet) {
             Map.Entry<Prefix, NodeName> below = subnetOwners.floorEntry(subnet);
             if (below != null && below.getKey().overlaps(subnet)) {

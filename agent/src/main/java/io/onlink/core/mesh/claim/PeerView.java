@@ -23,20 +23,20 @@ import java.util.stream.Stream;
 /**
  * The accepted peers, and the claims that were rejected.
  *
- * <p>{@code Ownership} first decides which node owns which subnet, with the same result on every node. Only then are claims
- * checked against this host's own addresses and networks, so that these cannot change the ownership. If this node's own claim
- * loses, it is among the rejections too.
+ * <p>{@link Ownership} first decides which node owns which subnet, with the same result on every node. Only then are
+ * claims checked against this host's own addresses and networks, so that these cannot change the ownership. If this
+ * node's own claim loses, it is among the rejections too.
  *
  * @param peers ordered by name
  * @param rejections ordered by member
- * @param lans those that peers or this node offer
- * @param absent hosts that have lost their routes, with their tunnel addresses as subnets. Only these addresses get routes, for a question
+ * @param lans the LANs that peers or this node offer
+ * @param absent absent peers, with their tunnel addresses as subnets. Only these get routes, for liveness probes
  */
 public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans, List<Peer> absent) {
     /** The maximum number of members with accepted claims; those with the newest claims are rejected. */
     public static final int MAX_MEMBERS = 10_000;
 
-    /** No peers. */
+    /** The view without peers and without rejections. */
     public static final PeerView EMPTY = new PeerView(List.of(), List.of());
 
     public PeerView {
@@ -46,7 +46,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
         absent = List.copyOf(absent);
     }
 
-    /** Without absent hosts. */
+    /** Creates a view without absent peers. */
     public PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans) {
         this(peers, rejections, lans, List.of());
     }
@@ -59,8 +59,8 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
     }
 
     /**
-     * Whether the host with this name has lost against other claims. The other reasons may be about a host that only
-     * uses that name.
+     * Returns whether the named host's claim was rejected because of a conflict or a full mesh. Rejections for other
+     * reasons do not count, because they may concern another host that only uses that name.
      */
     public boolean hasLost(String name) {
         return rejections.stream()
@@ -82,24 +82,27 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 .toList();
     }
 
-    /** All hosts that need a route: the peers, and then the absent ones. */
+    /** Returns all hosts that need a route: the accepted peers, followed by the absent peers. */
     public List<Peer> routed() {
         return absent.isEmpty()
                 ? peers
                 : Stream.concat(peers.stream(), absent.stream()).toList();
     }
 
-    /** Without LANs. */
+    /** Creates a view without LANs and without absent peers. */
     public PeerView(List<Peer> peers, List<Rejection> rejections) {
         this(peers, rejections, List.of());
     }
 
-    /** Decides about the claims of all other nodes. */
+    /** Accepts or rejects the claims of all other nodes, and returns the resulting view. */
     public static PeerView of(LocalConstraints here, Collection<Advertisement> adverts) {
         return of(here, adverts, UnaryOperator.identity());
     }
 
-    /** The same if some claims rank last because their agents are silent; see {@code MemberTable.advertised}. */
+    /**
+     * Accepts or rejects the claims of all other nodes. {@code advertised} gives each advertisement the rank that
+     * counts in the choice of a LAN's gateway; see {@code MemberTable.advertised}.
+     */
     public static PeerView of(
             LocalConstraints here, Collection<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
         List<Advertisement> all = new ArrayList<>(adverts);
@@ -162,7 +165,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 return List.of();
             }
             if (broadcasts.contains(owner.nodeIp())) {
-                // The kernel would refuse it as a gateway, and this host would never be ready.
+                // The kernel would refuse a broadcast address as a gateway, and this host would never be ready.
                 reject(owner, owner.subnets(), Reason.NODE_IP, owner.describeNodeIp() + " is a broadcast address here");
                 return List.of();
             }
@@ -179,7 +182,8 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 }
             }
             for (Prefix connected : here.connected()) {
-                // A single address in the subnet is always local in the kernel. The route serves the others.
+                // A single local address inside the subnet is no conflict: the kernel delivers it locally, and the
+                // route serves the other addresses.
                 if (connected.isSingleAddress() ? connected.equals(subnet) : connected.overlaps(subnet)) {
                     return reject(
                             owner,

@@ -14,13 +14,13 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Live hosts that have just begun to use the name of another one. They do not count for {@link #SETTLE}: after a network
- * fault, gossip briefly reports former runs of a node that has moved.
+ * Finds the live hosts that have just begun to use the name of another host. They do not count for {@link #SETTLE},
+ * because after a network fault, gossip briefly reports earlier runs of a node that has moved.
  *
- * <p>Owned by the agent's thread. Times are arguments, in nanoseconds of a monotonic clock.
+ * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
 public final class RecentDuplicates {
-    /** Longer than gossip needs to notice that a reported run has ended. */
+    /** A new duplicate name is ignored for this long. Gossip needs less time to notice that a run has ended. */
     static final Duration SETTLE = Duration.ofSeconds(10);
 
     private static final class Host {
@@ -28,7 +28,7 @@ public final class RecentDuplicates {
         final long since;
         boolean counts;
 
-        /** The number of the last snapshot that had it. */
+        /** The serial number of the last gossip snapshot that listed this host. */
         long snapshot;
 
         Host(Ipv4 nodeIp, long since) {
@@ -39,7 +39,7 @@ public final class RecentDuplicates {
 
     private final Advertisement self;
 
-    /** The hosts of each name, the one that was heard first at the front. */
+    /** The hosts that use each name, in the order in which gossip first heard them. */
     private final Map<NodeName, List<Host>> hosts = new HashMap<>();
 
     private long snapshots;
@@ -50,12 +50,12 @@ public final class RecentDuplicates {
         this.self = self;
     }
 
-    /** Gossip needs this many nanoseconds longer at present. The time does not get shorter while a host waits for it. */
+    /** Extends {@link #SETTLE} by {@code nanos}, because gossip is slow. A wait that has begun is never shortened. */
     public void waitLonger(long nanos) {
         settle = Math.max(until.isPresent() ? settle : 0, SETTLE.toNanos() + nanos);
     }
 
-    /** Those of the live hosts that do not count yet. */
+    /** Returns the hosts in {@code live} that do not count yet, because they have just begun to duplicate a name. */
     public List<Advertisement> among(Collection<Advertisement> live, long now) {
         snapshots++;
         List<Advertisement> uncounted = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class RecentDuplicates {
         return added;
     }
 
-    /** When the next of them counts; empty if there is none. */
+    /** Returns when the next recent duplicate begins to count; empty if there is none. */
     public OptionalLong until() {
         return until;
     }

@@ -13,7 +13,7 @@ import java.util.Locale;
  * @param subnets the claimed subnets that get no route for this reason; empty if they are unknown
  */
 public record Rejection(String member, Reason reason, String text, List<Prefix> subnets) {
-    /** A claim whose subnets are unknown. */
+    /** Creates the rejection of a claim whose subnets are unknown. */
     public Rejection(String member, Reason reason, String text) {
         this(member, reason, text, List.of());
     }
@@ -30,10 +30,7 @@ public record Rejection(String member, Reason reason, String text, List<Prefix> 
         OWN_NAME,
         /** Two other hosts use one name. */
         DUPLICATE_NAME,
-        /**
-         * The node IP is not a unicast address, belongs to this host or to a node with an older claim, or lies in a subnet
-         * of one.
-         */
+        /** The node IP is not unicast, belongs to this host, or is the node IP or in a subnet of an older claim. */
         NODE_IP,
         /** The generation or seniority is above the highest valid number. */
         OVERFLOW,
@@ -43,17 +40,17 @@ public record Rejection(String member, Reason reason, String text, List<Prefix> 
         GRANT_BAD,
         /** The grant is for another name, another node IP or other subnets. */
         GRANT_EXCEEDED,
-        /** The claim is for a known node, but its node key has not signed it. */
+        /** The claim is for a known node, but that node's key has not signed the claim. */
         NODE_KEY,
         /** The subnet is not inside the overlay prefixes. */
         OUTSIDE_OVERLAY,
         /** The subnet's prefix is shorter than allowed. */
         TOO_SHORT,
-        /** The subnet overlaps one of this host's own. */
+        /** The subnet overlaps one of this host's own subnets. */
         OWN_SUBNET,
         /** The subnet overlaps a network that this host is connected to, or contains a node IP, a gateway or a seed. */
         UNDERLAY,
-        /** The subnet overlaps one of a node with an older claim. */
+        /** The subnet overlaps a subnet of a node with an older claim. */
         CONTESTED,
         /** There are more members than {@link PeerView#MAX_MEMBERS}. */
         TOO_MANY;

@@ -17,19 +17,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One number for the nodes that gossip hears and their subnets, this node included: equal on nodes that agree. */
+/** Hashes this node and the nodes that gossip hears, with their subnets. Nodes that agree have the same hash. */
 public final class ViewHash {
     private ViewHash() {}
 
     /**
-     * The first 8 bytes of SHA-256 over one line for each node, by name. IPv6 counts only if every node has an IPv6 subnet.
-     * Otherwise one of them may run version 0.1.0, which sees neither these subnets nor the nodes that have no others.
+     * Returns the first 8 bytes of SHA-256 over one line for each node, sorted by name. IPv6 subnets count only if
+     * every node has one. Otherwise a node may run version 0.1.0, which sees neither IPv6 subnets nor IPv6-only nodes.
      */
     public static long of(Advertisement self, PeerView view, Set<NodeName> silent) {
         return of(self, view, silent, List.of());
     }
 
-    /** The same on a host in a private network. All hosts have to use the public addresses of these claims. */
+    /**
+     * Returns the hash with the public addresses from {@code adverts} in place of the node IPs. A host in a private
+     * network needs this, because it sees other node IPs than the hosts outside do.
+     */
     public static long of(Advertisement self, PeerView view, Set<NodeName> silent, Collection<Advertisement> adverts) {
         Map<NodeName, Ipv4> addresses = new HashMap<>(Map.of(self.name(), self.publicIp()));
         adverts.forEach(advert -> addresses.putIfAbsent(advert.name(), advert.publicIp()));

@@ -8,19 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one node may claim.
+ * A grant says what one node may claim.
  *
- * @param node its name, 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}
- * @param nodeIps the node IPs it may use, ascending, 1 to {@value #MAX_NODE_IPS}
- * @param subnets prefixes in which its subnets must lie, ascending, 1 to {@value #MAX_SUBNETS}; at most {@value
+ * @param node the node's name, 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}
+ * @param nodeIps the node IPs that the node may use, ascending, 1 to {@value #MAX_NODE_IPS}
+ * @param subnets prefixes in which the node's subnets must lie, ascending, 1 to {@value #MAX_SUBNETS}; at most {@value
  *     #MAX_IPV6_SUBNETS} of them are IPv6
- * @param nodeKey the {@link NodeKey#fingerprint} of the only key that may use it. It takes the room of {@value #KEY_ENTRIES} node IPs
+ * @param nodeKey the {@link NodeKey#fingerprint} of the only key that may use the grant. It takes the room of {@value
+ *     #KEY_ENTRIES} node IPs
  */
 public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optional<String> nodeKey) {
     /** The largest number of node IPs in a grant. */
     public static final int MAX_NODE_IPS = 8;
 
-    /** See {@link GrantCodec}. */
+    /** {@link GrantCodec} encodes the fingerprint of a node key as this many additional node IPs. */
     static final int KEY_ENTRIES = 5;
 
     /** The largest number of node IPs in a grant that names a node key. */
@@ -29,7 +30,7 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optio
     /** The largest number of prefixes in a grant. One prefix covers any number of subnets. */
     public static final int MAX_SUBNETS = 16;
 
-    /** The largest number of IPv6 prefixes among them. */
+    /** The largest number of IPv6 prefixes in a grant. They count towards {@link #MAX_SUBNETS}. */
     public static final int MAX_IPV6_SUBNETS = 8;
 
     /** Sorts the lists and removes duplicates; throws with a message for people if a part is invalid. */
@@ -61,12 +62,12 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optio
         }
     }
 
-    /** For any node key. */
+    /** Creates a grant that is valid for any node key. */
     public Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets) {
         this(node, nodeIps, subnets, Optional.empty());
     }
 
-    /** As the other {@code excess}, for a claim with this node key. */
+    /** Describes the first part of a claim, node key included, that this grant does not cover; empty if none. */
     public String excess(String name, Ipv4 nodeIp, List<Prefix> claimed, Optional<NodeKey> key) {
         return nodeKey.isEmpty() || nodeKey.equals(key.map(NodeKey::fingerprint))
                 ? excess(name, nodeIp, claimed)
@@ -74,7 +75,7 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optio
                         + key.map(NodeKey::fingerprint).orElse("for an agent without one");
     }
 
-    /** The first part of a claim that this grant does not cover, for people; empty if it covers everything. */
+    /** Describes the first part of a claim that this grant does not cover; empty if none. Ignores the node key. */
     public String excess(String name, Ipv4 nodeIp, List<Prefix> claimed) {
         if (!name.equals(node)) {
             return "the grant is for node " + node;

@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The binary form of a grant, which is also what is signed: version 1; length and text of the name; count and addresses of
- * node IPs; count and prefixes (address, length) of subnets. Each count and length is one octet. Equal grants have equal
- * bytes.
+ * Converts a grant to and from its binary form, which is also what the authority signs. The first part has: version 1;
+ * length and text of the name; count and addresses of node IPs; count and prefixes (address, length) of subnets. Each
+ * count and length is one octet. Equal grants have equal bytes.
  *
- * <p>IPv6 subnets are in a second part: version 2; count and prefixes. It follows the signature of the first part, which is
- * all that agents of version 0.1.0 get. Its own signature covers everything before it.
+ * <p>IPv6 subnets are in a second part: version 2; count and prefixes. It follows the signature of the first part,
+ * which is all that agents of version 0.1.0 get. The second part's signature covers everything before it.
  *
- * <p>A node key is five more node IPs, 224.x.x.x to 228.x.x.x, each with three bytes of its fingerprint. No host can have these addresses,
- * so agents without node keys accept the grant, and nobody can take the key out of it.
+ * <p>A node key is encoded as five more node IPs, 224.x.x.x to 228.x.x.x, each with three bytes of its fingerprint. No
+ * host can have these addresses, so agents without node keys accept the grant, and nobody can take the key out of it.
  *
  * <p>Agents without IPv6 refuse an empty list, so a grant without IPv4 subnets has 0.0.0.0/32 in its first part.
  */
@@ -38,7 +38,7 @@ public final class GrantCodec {
 
     private GrantCodec() {}
 
-    /** The first part, without its signature. */
+    /** Encodes everything in the grant except its IPv6 subnets. The result has no signature yet. */
     public static byte[] encode(Grant grant) {
         ByteBuffer out = ByteBuffer.allocate(GrantToken.MAX_BYTES);
         out.put((byte) VERSION);
@@ -56,7 +56,9 @@ public final class GrantCodec {
         return Arrays.copyOf(out.array(), out.position());
     }
 
-    /** The signed first part and the IPv6 part, without the second signature. */
+    /**
+     * Appends the grant's IPv6 part to {@code signed}, the signed first part. The result lacks the second signature.
+     */
     public static byte[] appendIpv6(byte[] signed, Grant grant) {
         ByteBuffer out = ByteBuffer.allocate(signed.length + GrantToken.MAX_IPV6_BYTES);
         out.put(signed);
@@ -73,7 +75,7 @@ public final class GrantCodec {
         }
     }
 
-    /** Where the IPv6 part begins; the length if there is none. Accepts any bytes. */
+    /** Returns the offset of a token's IPv6 part, or {@code bytes.length} if there is none. Accepts any bytes. */
     static int ipv6Offset(byte[] bytes) {
         int at = 1;
         for (int itemBytes : new int[] {1, 4, 5}) { // characters, node IPs, subnets

@@ -23,7 +23,7 @@ public record GrantToken(String base64) {
     /** Length of an Ed25519 signature (RFC 8032 section 5.1.6), in bytes. */
     public static final int SIGNATURE = 64;
 
-    /** No grant. */
+    /** The token of a host that has no grant. */
     public static final GrantToken NONE = new GrantToken("");
 
     /** The token with these bytes. No bytes mean no grant; a part that is too long is refused. */
@@ -39,7 +39,7 @@ public record GrantToken(String base64) {
     /**
      * Parses a grant file: one line of base64. Blank lines and lines that start with {@code #} are ignored.
      *
-     * @throws IllegalArgumentException with a message that continues the file name
+     * @throws IllegalArgumentException with a message that is worded to follow the file's name
      */
     public static GrantToken parse(String file) {
         List<String> lines = file.lines()
@@ -78,7 +78,7 @@ public record GrantToken(String base64) {
         return Arrays.copyOf(bytes, GrantCodec.ipv6Offset(bytes));
     }
 
-    /** Whether it says that it names a node key. Does not verify it. */
+    /** Returns whether the grant names a node key. This method does not verify the signature. */
     public boolean namesKey() {
         byte[] first = ipv4Part();
         try {
@@ -90,7 +90,7 @@ public record GrantToken(String base64) {
         }
     }
 
-    /** The remaining bytes; an empty array if the grant has no IPv6 subnets. */
+    /** Returns the bytes after {@link #ipv4Part}; an empty array if the grant has no IPv6 subnets. */
     public byte[] ipv6Part() {
         byte[] bytes = bytes();
         return Arrays.copyOfRange(bytes, GrantCodec.ipv6Offset(bytes), bytes.length);

@@ -6,25 +6,30 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How an {@link PeerState#ABSENT} peer is asked. Its agent may be unable to object to the loss of its routes, so its kernel gets the chance.
- * The question needs a route to the peer's tunnel address. docs/internals/trust.md has the rules.
+ * Says how to send liveness probes to an {@link PeerState#ABSENT} peer. The peer's agent may be unable to object to the
+ * loss of its routes, so its kernel gets the chance to answer. A probe through the tunnel needs a route to the peer's
+ * tunnel address. docs/internals/trust.md has the rules.
  *
- * <p>The agent adds that route when a machine answers at the node IP. It keeps the route from the start in three cases: the pair used
- * a tunnel that needs a trial, this host relays for the peer, or the peer's agent had already stopped answering while its kernel still
- * answered.
+ * <p>The agent adds that route when a machine answers at the node IP. It keeps the route from the start in three cases:
+ * the pair used a tunnel that needs a trial, this host relays for the peer, or the peer's agent had already stopped
+ * answering while its kernel still answered.
  *
- * @param peer with the subnets that had routes
- * @param indirect whether its traffic took a relay. An answer on the underlay then says nothing
- * @param keepsRoute whether it needs the route all the time, because its underlay may never answer, or its carrier would need a new trial
+ * @param peer the peer, with the subnets that had routes
+ * @param indirect whether the traffic to the peer took a relay. An answer on the underlay then says nothing
+ * @param keepsRoute whether the route must stay all the time, because the peer may never answer on the underlay, or its
+ *     carrier would need a new trial
  */
 public record Absence(Peer peer, boolean indirect, boolean keepsRoute) {
-    /** How long a peer is absent. Its IPsec keys outlast its routes for as long. */
+    /** A peer is absent for at most this long, and then gone. Its IPsec keys outlast its routes for the same time. */
     static final Duration LIMIT = Duration.ofMinutes(10);
 
-    /** The time between two questions to one host. */
+    /** The time between two liveness probes of one absent peer. */
     static final Duration PERIOD = Duration.ofSeconds(8);
 
-    /** Further peers are gone at once. At five questions a second, each of these gets three. */
+    /**
+     * At most this many peers are absent; further ones are gone at once. At the rate limit of five liveness probes a
+     * second, each absent peer still gets three probes within {@link #LIMIT}.
+     */
     static final int MAX_PEERS = 1000;
 
     /** The peer with only its tunnel addresses as subnets. */

@@ -39,8 +39,8 @@ public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) 
     }
 
     /**
-     * Returns whether monitoring still lists this dead host: {@code now} is less than the duration {@link #LISTED}
-     * after or before {@code since}. {@code now} can be before {@code since} if the clock was set back.
+     * Returns whether monitoring still lists this dead host: {@code now} is less than {@link #LISTED} after or before
+     * {@code since}. {@code now} can be before {@code since} if the clock was set back.
      */
     public boolean isListed(Instant now) {
         return Duration.between(since, now).abs().compareTo(LISTED) < 0;

@@ -1,10 +1,10 @@
 package io.onlink.core.mesh.member;
 
 /**
- * A departure says why this host has removed its routes to a peer, or no longer expects an unreachable peer back.
+ * A departure says why this host has removed its routes to a peer, or no longer expects a gone peer back.
  *
- * @param lostAt the time of the departure, in nanoseconds of a monotonic clock. For a peer that does not answer probes,
- *     it is the time of its last answer or, if it never answered, the time when gossip stopped hearing its agent
+ * @param lostAt the time of the departure, in nanoseconds of a monotonic clock. For a peer that does not answer
+ *     liveness probes, it is the time of its last answer or, if it never answered, the time when it became silent
  */
 public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
     /** Returns whether the departed peer is no longer trusted, because it was removed or lacks a valid mesh key. */
@@ -12,16 +12,16 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
         return cause == Cause.EXPELLED || cause == Cause.REMOVED;
     }
 
-    /** A cause is the event that has ended the routes to a peer, or the wait for an unreachable peer's return. */
+    /** A cause is the event that has ended the routes to a peer, or the wait for its return. */
     public enum Cause {
         /** The host's agent has announced that it leaves the mesh. */
         LEFT,
         /** The host does not answer liveness probes, and this host does not consider itself isolated. */
         NO_ANSWER,
         /**
-         * For longer than the setting {@code hold}, gossip did not hear the peer's agent, and the peer answered probes
-         * only on the underlay or could not be probed. If {@code hold} is set explicitly, this time limit also applies
-         * while the peer's kernel answers probes through the tunnel.
+         * The peer was silent for longer than the setting {@code hold}, and answered liveness probes only on the
+         * underlay or could not be probed. If {@code hold} is set explicitly, this limit also applies while the peer's
+         * kernel answers through the tunnel.
          */
         EXPIRED,
         /** Another, live host now has the departed host's node IP. */

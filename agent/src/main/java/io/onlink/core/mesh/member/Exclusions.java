@@ -13,17 +13,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The exclusions say which hosts' advertisements must be refused, after {@code onlink remove} or a change of the mesh
- * key. The thread {@code onlink-orders} writes the exclusions, and the thread that updates the kernel's routes (the
- * route loop) reads them.
+ * The exclusions say which hosts' advertisements must be refused, after {@code onlink remove} or a rotation of the mesh
+ * key. The thread {@code onlink-orders} writes the exclusions, and the loop reads them.
  */
 public final class Exclusions {
     /** At most this many removals of hosts are kept. Beyond that, the oldest removal is forgotten. */
     public static final int MAX_REMOVALS = 256;
 
     /**
-     * For this long after any host's removal from the mesh, a probe answer from an unreachable peer's kernel does not
-     * restore that peer's routes. The time is long enough for at least one route update to apply the removal.
+     * For this long after the removal of any host, no absent peer gets its routes back by answering a liveness probe.
+     * The time is long enough for at least one pass to apply the removal.
      */
     private static final Duration LATELY = Duration.ofSeconds(10);
 
@@ -35,10 +34,7 @@ public final class Exclusions {
     private boolean news;
     private volatile List<Advertisement> heard = List.of();
 
-    /**
-     * Starts with {@code stored}, the saved list of hosts that an operator has removed from the mesh. {@code store}
-     * saves each new version of that list, and must not block.
-     */
+    /** Starts with the saved removals in {@code stored}. {@code store} saves each new list, and must not block. */
     public Exclusions(List<Removal> stored, Consumer<List<Removal>> store) {
         this.store = store;
         use(stored);
@@ -102,14 +98,14 @@ public final class Exclusions {
         news = true;
     }
 
-    /** Returns whether the routes have yet to be updated after a host's removal or the end of a mesh key rotation. */
+    /** Returns whether a pass has yet to apply the removal of a host or the end of a rotation. */
     public synchronized boolean hasNews() {
         return news;
     }
 
     /**
-     * Marks all host removals and mesh key rotations so far as handled, so that {@link #hasNews} returns false. If a
-     * key rotation has ended since the last call, returns the hosts with the new key.
+     * Marks all removals and rotations so far as handled, so that {@link #hasNews} returns false. If a rotation has
+     * ended since the last call, returns the hosts with the new mesh key.
      */
     synchronized Optional<Set<NodeName>> takeNews() {
         Optional<Set<NodeName>> names = kept;

@@ -6,10 +6,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One run of {@code onlink forget}. Each host carries it out once, so it has no effect on a host that returns and dies again.
+ * The order from one call of {@code onlink forget}. Each host carries the order out once, so it has no effect on a
+ * forgotten host that returns and dies again.
  *
- * @param number 1 to {@value #MAX_NUMBER}; higher than those of the earlier runs that its host knew
- * @param names at least one
+ * @param number 1 to {@value #MAX_NUMBER}; higher than the numbers of the earlier orders that the issuing host knew
+ * @param names the hosts to forget, at least one
  * @param approval the authority's signature of the {@link #statement} in hexadecimal, or {@link KnownNode#NONE}
  */
 public record Forgetting(long number, List<NodeName> names, String approval) {
@@ -22,7 +23,7 @@ public record Forgetting(long number, List<NodeName> names, String approval) {
         names = List.copyOf(names);
     }
 
-    /** The opposite of {@link #toString}; throws {@link IllegalArgumentException}. */
+    /** Parses a line that {@link #toString} has written, or throws {@link IllegalArgumentException}. */
     public static Forgetting parse(String line) {
         String[] words = line.split(" ", 4);
         if (words.length != 3) {
@@ -34,7 +35,7 @@ public record Forgetting(long number, List<NodeName> names, String approval) {
                 words[2]);
     }
 
-    /** What the authority signs. */
+    /** Returns the text that the authority signs to approve this order. */
     public String statement() {
         return "forget " + content();
     }
@@ -43,7 +44,7 @@ public record Forgetting(long number, List<NodeName> names, String approval) {
         return number + " " + names.stream().map(NodeName::text).collect(Collectors.joining(","));
     }
 
-    /** One line of ASCII. */
+    /** Returns {@code NUMBER NAMES SIGNATURE} as one line of ASCII, which {@link #parse} reads. */
     @Override
     public String toString() {
         return content() + " " + approval;

@@ -7,14 +7,14 @@ package io.onlink.core.mesh.member;
  * @param lostAt when it was lost, in seconds since 1970; 0 if it has announced its leave, or if the mesh key was changed since
  */
 public record FormerHost(KnownNode node, long lostAt) {
-    /** The opposite of {@link #toString}; throws {@link IllegalArgumentException}. */
+    /** Parses a line of the state file {@code former}, or throws {@link IllegalArgumentException}. */
     public static FormerHost parse(String line) {
         int end = line.lastIndexOf(' ');
         return new FormerHost(
                 KnownNode.parse(line.substring(0, Math.max(0, end))), Long.parseLong(line.substring(end + 1)));
     }
 
-    /** One line of ASCII. */
+    /** Returns this record as a line of the state file {@code former}, in ASCII. */
     @Override
     public String toString() {
         return node + " " + lostAt;

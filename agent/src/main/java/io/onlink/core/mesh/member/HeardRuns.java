@@ -19,17 +19,23 @@ import java.util.stream.Collectors;
 final class HeardRuns {
     private final Predicate<Advertisement> credible;
 
-    /** The credible runs of the last two snapshots. */
+    /** The credible runs of the latest snapshot. {@link #previous} has those of the snapshot before it. */
     private List<Advertisement> heard = List.of();
 
     private List<Advertisement> previous = List.of();
     private List<Advertisement> searches = List.of();
     private final List<Advertisement> others = new ArrayList<>();
 
-    /** The runs that a leave has ended, although gossip still holds them alive. The name counts too, because a member can copy a boot id. */
+    /**
+     * The names, by boot id, of the runs that a leave has ended although gossip still holds them alive. The name must
+     * match too, because a member can copy a boot id.
+     */
     private final Map<Long, NodeName> ended = new HashMap<>();
 
-    /** The runs that chose a peer's subnet. They claim nothing, and gossip may hold them for longer than the run after them. */
+    /**
+     * By peer, the finished runs that only chose the peer's subnet. Such a run claims nothing, and gossip may hold it
+     * for longer than the run that followed it.
+     */
     private final Map<NodeName, List<Advertisement>> endedSearches = new HashMap<>();
 
     HeardRuns(Predicate<Advertisement> credible) {
@@ -51,14 +57,15 @@ final class HeardRuns {
         return names.keepers();
     }
 
-    /** The claims that the mesh's rules refuse, and those of hosts that use the name of another host. */
+    /** Returns the heard claims that do not count: they break the mesh's rules, or use the name of another host. */
     List<Advertisement> others() {
         return others;
     }
 
     /**
-     * A leave ends all runs of the agent up to then. Gossip may hold an earlier run alive for some seconds if the agent was
-     * killed and restarted just before it left. When gossip drops that run, it has left too.
+     * Notes the leave of {@code advert}, which also ends the earlier runs of that agent. Gossip may hold such a run
+     * alive for some seconds if the agent was killed and restarted just before it left. When gossip drops that run, it
+     * counts as having left too.
      */
     void left(Advertisement advert) {
         heard.stream()
@@ -76,7 +83,10 @@ final class HeardRuns {
         return previous.stream().anyMatch(advert -> advert.boot() == boot);
     }
 
-    /** The claim of a peer after gossip has heard this run; empty if the run only chose the peer's subnet. */
+    /**
+     * Returns the advertisement that replaces {@code before} when gossip hears {@code advert}. A restarted run without
+     * a rank keeps the earlier seniority. The result is empty if the heard run only chose the peer's subnet.
+     */
     Optional<Advertisement> follow(Advertisement before, Advertisement advert) {
         if (endedSearches.getOrDefault(advert.name(), List.of()).contains(advert)) {
             return Optional.empty();
@@ -88,12 +98,15 @@ final class HeardRuns {
         return Optional.of(unrankedRestart ? advert.ranked(advert.generation(), before.seniority()) : advert);
     }
 
-    /** Whether any run chooses its subnet. */
+    /** Returns whether any run that gossip hears is choosing its subnet. */
     boolean hasChooser() {
         return !searches.isEmpty();
     }
 
-    /** A node that has just started hears of a search and of the run after it at the same time. */
+    /**
+     * Marks a run that chooses a subnet as finished if its host already claims subnets according to {@code claims}. An
+     * agent that has just started hears the choosing run and the run after it at the same time.
+     */
     void noteEndedSearches(Function<NodeName, Optional<Advertisement>> claims) {
         searches.stream()
                 .collect(Collectors.groupingBy(Advertisement::name))
@@ -106,7 +119,7 @@ final class HeardRuns {
                                         .toList())));
     }
 
-    /** The peer with this claim has lost its routes. */
+    /** Drops what is remembered about the ended runs of a peer, because that peer has lost its routes. */
     void forget(Advertisement advert) {
         ended.remove(advert.boot());
         endedSearches.remove(advert.name());

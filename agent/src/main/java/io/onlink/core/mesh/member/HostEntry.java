@@ -7,8 +7,8 @@ import java.util.Set;
 /**
  * An entry is a copy of what the {@link HostRegister} knows about one host, for other threads.
  *
- * @param boot the boot id of its last run; 0 if this host has no routes to it
- * @param features what that run advertises; empty if it is unknown
+ * @param boot the boot id of the host's last run; 0 if the local host has no routes to it
+ * @param features what that run advertises; empty if that is unknown
  */
 public record HostEntry(KnownNode node, State state, long boot, Set<Feature> features) {
     /** Creates an entry whose features do not matter. */
@@ -18,13 +18,13 @@ public record HostEntry(KnownNode node, State state, long boot, Set<Feature> fea
 
     public enum State {
         ALIVE,
-        /** It has no subnet yet. */
+        /** The host is still choosing its subnet. */
         CHOOSING,
-        /** Gossip does not hear it. It may have died long ago. */
+        /** Gossip does not hear the host's agent. The host may have died long ago. */
         SILENT,
-        /** Gossip hears it, but its claim does not count. */
+        /** Gossip hears the host's agent, but the host's claim is not accepted. */
         REFUSED,
-        /** Gossip still hears it. */
+        /** An operator has removed the host from the mesh, but gossip still hears its agent. */
         REMOVED
     }
 
@@ -32,7 +32,7 @@ public record HostEntry(KnownNode node, State state, long boot, Set<Feature> fea
         return node.name();
     }
 
-    /** Whether it has lost its routes. */
+    /** Returns whether the host has lost its routes. */
     public boolean isGone() {
         return boot == 0;
     }

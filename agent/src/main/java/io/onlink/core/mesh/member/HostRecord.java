@@ -5,30 +5,27 @@ import io.onlink.core.mesh.Advertisement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** This record holds what the {@link HostRegister} knows about one host. Only the register and its files use it. */
+/** What the {@link HostRegister} knows about one host. Only the register and {@link RegisterFiles} use it. */
 final class HostRecord {
-    /** The host had this name, node IP and public key in its last advertisement. */
+    /** The name, node IP and node key from the host's last advertisement. */
     KnownNode node;
 
-    /** This is true if the host is expected to return whenever it becomes unreachable. */
+    /** True if the host is expected back whenever it loses its routes. */
     boolean expected;
 
-    /** This is true while gossip reports the host's agent as running. */
+    /** True while gossip hears the host's agent. */
     boolean heard;
 
-    /** This is the peer's last advertisement while the local host routes to that peer, and null otherwise. */
+    /** The host's last advertisement while the local host routes to it, and null otherwise. */
     @Nullable
     Advertisement advert;
 
-    /**
-     * This id identifies the host's last known agent process. It is 0 if the local agent has seen no such id since it
-     * started.
-     */
+    /** The boot id of the host's last known run; 0 if the local agent has seen none since it started. */
     long boot;
 
     /**
-     * This number sorts hosts. A host gets the next higher number, and so moves to the end, when the routes to it are
-     * removed, when its subnets are reserved for its return, or when it is unreachable and ceases to be expected back.
+     * Sorts the hosts by the time of their loss. A host gets the next higher number when the routes to it are removed,
+     * when its subnets are reserved for its return, or when it changes from gone to former.
      */
     long lossNumber;
 
@@ -39,13 +36,13 @@ final class HostRecord {
     List<Prefix> reserved = List.of();
 
     /**
-     * This field describes the host's outage if the routes to the host were removed because it stopped answering.
-     * Monitoring lists the outage for one hour ({@link DeadHost#LISTED}). Null means no outage to report.
+     * The host's outage, if it lost its routes because it stopped answering; null if there is no outage to report.
+     * Monitoring lists the outage for one hour ({@link DeadHost#LISTED}).
      */
     @Nullable
     DeadHost death;
 
-    /** Another agent has reported that the host has left the mesh, but has shown no proof. */
+    /** True if another agent has reported, without proof, that the host has left the mesh. */
     boolean saidToHaveLeft;
 
     /**

@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An unreachable host is not necessarily out of the mesh: it may be switched off for a week. So the {@link
  * MemberTable} decides only about routes, and reports to the register when it hears or loses a peer. Once gossip has
- * heard a host that is not ephemeral (configured as short-lived), that host is <em>expected</em> back after any outage,
- * also across restarts of this agent, until one of these happens:
+ * heard a lasting host, that host is <em>expected</em> back after any outage, also across restarts of this agent, until
+ * one of these happens:
  *
  * <ul>
  *   <li>The host announces its leave, or its machine is known to be deleted.
  *   <li>An operator forgets or removes the host by command, or leaves it out of a change of the mesh key.
- *   <li>Another host that is not ephemeral takes its node IP.
+ *   <li>Another lasting host takes its node IP.
  * </ul>
  *
  * <p>Time alone never ends the wait for a host. An expected host to which this host no longer routes is <em>gone</em>:
@@ -47,21 +47,19 @@ import org.jspecify.annotations.Nullable;
  * while it is missing. Any other host that is no longer routed to is a <em>former</em> host. Its record stays only for
  * {@code onlink remove}, because it may still have the mesh key.
  *
- * <p>Do not build a second list of lost hosts from the {@link Departure}s that the route loop (the thread that updates
- * the kernel's routes) sees. Such a list misses a leave or removal that arrives after the routes were removed. Ask the
- * register each time instead.
+ * <p>Do not build a second list of lost hosts from the {@link Departure}s that the loop sees. Such a list misses a
+ * leave or removal that arrives after the routes were removed. Ask the register each time instead.
  *
- * <p>The route loop and the thread {@code onlink-orders} change the register, and any thread may read it. The wall
+ * <p>The loop's thread and the thread {@code onlink-orders} change the register, and any thread may read it. The wall
  * clock only dates entries for people and for monitoring.
  */
 public final class HostRegister {
     /**
-     * At most this many hosts count as members. Beyond that, the register stops waiting for the return of the host that
-     * has been unreachable longest.
+     * At most this many hosts are expected. Beyond that, the register stops expecting the host that is gone longest.
      */
     public static final int MAX_HOSTS = 12_000;
 
-    /** Records are kept for at most this many former members of the mesh. Beyond that, the oldest is deleted. */
+    /** Records are kept for at most this many former hosts. Beyond that, the oldest record is deleted. */
     public static final int MAX_FORMER = 1024;
 
     /** {@link #reserved()} returns at most this many subnets, preferring those of the most recently lost hosts. */
@@ -69,9 +67,7 @@ public final class HostRegister {
 
     /** The register reports the changes that belong in {@code onlink history} to this listener. */
     public interface Listener {
-        /**
-         * Reports that a member's own public key has changed from the one in {@code before} to the one in {@code now}.
-         */
+        /** Reports that a host's node key has changed from the key in {@code before} to the key in {@code now}. */
         default void keyChanged(KnownNode before, KnownNode now) {}
 
         /** Reports that the host {@code taker} now owns a subnet that was reserved for another host. */
@@ -117,9 +113,8 @@ public final class HostRegister {
     }
 
     /**
-     * Notes that this host routes to the peer that advertises {@code advert}. A peer that is not configured as
-     * short-lived then stays a mesh member even while unreachable. After {@code onlink forget}, the peer regains that
-     * lasting membership only when {@code heard} is true, which means that gossip reports its agent as running.
+     * Notes that this host routes to the sender of {@code advert}. A lasting peer is expected back from then on. After
+     * {@code onlink forget}, the peer is expected again only once gossip hears its agent ({@code heard}).
      */
     synchronized void routed(Advertisement advert, boolean heard) {
         if (self != null && advert.name().equals(self.name())) {
@@ -207,9 +202,8 @@ public final class HostRegister {
      * Applies other agents' reports of hosts that left the mesh while this agent was stopped, so that monitoring does
      * not list those hosts as dead. This method changes no route.
      *
-     * @param boots the ids of the agent processes that are said to have left
-     * @param trusted whether also to free those hosts' reserved subnets, and to end their membership once this host has
-     *     no routes to them
+     * @param boots the boot ids of the runs that are said to have left
+     * @param trusted whether also to free those hosts' reserved subnets, and to stop expecting the hosts back
      */
     public synchronized void saidToHaveLeft(Set<Long> boots, boolean trusted) {
         for (HostRecord host : records.values()) {
@@ -226,8 +220,8 @@ public final class HostRegister {
     }
 
     /**
-     * Frees the named hosts' reserved subnets, and ends their membership once this host has no routes to them. Existing
-     * routes stay. A host whose agent gossip currently reports as running is skipped.
+     * Stops expecting the named hosts back, and frees their reserved subnets. Existing routes stay. A host whose agent
+     * gossip still hears is skipped.
      */
     public synchronized void forget(Collection<NodeName> names) {
         for (NodeName name : names) {
@@ -252,8 +246,8 @@ public final class HostRegister {
     }
 
     /**
-     * Ends the membership of the hosts that did not get a new mesh key. Also notes that no former
-     * member has a valid mesh key any more.
+     * Ends the membership of the hosts that did not get a new mesh key. Also notes that no former host has a valid mesh
+     * key any more.
      */
     public synchronized void keyRetired(Collection<NodeName> leftBehind) {
         leftBehind.stream().map(records::get).filter(Objects::nonNull).forEach(this::takeOut);
@@ -272,7 +266,7 @@ public final class HostRegister {
         store();
     }
 
-    /** Stops expecting {@code host} back. If it was expected and not routed to, {@link #takeEnded} will return it. */
+    /** Stops expecting {@code host} back. If the host was gone, {@link #takeEnded} will return it. */
     private void end(HostRecord host, Cause cause, long lostAt) {
         if (host.isGone()) {
             ended.put(host.node.name(), cause);
@@ -299,12 +293,12 @@ public final class HostRegister {
         reserved = null;
     }
 
-    /** Returns whether the routes must be updated, because the wait for an unreachable host's return has ended. */
+    /** Returns whether a pass is needed, because a gone host has ceased to be expected back. */
     public synchronized boolean hasEnded() {
         return !ended.isEmpty();
     }
 
-    /** Returns the unreachable hosts that have ceased to be expected back since the last call, each with the cause. */
+    /** Returns the gone hosts that have ceased to be expected back since the last call, each with the cause. */
     synchronized Map<NodeName, Cause> takeEnded() {
         if (changed && all().anyMatch(HostRecord::isGone)) {
             giveWayToSuccessors();
@@ -315,8 +309,8 @@ public final class HostRegister {
     }
 
     /**
-     * Ends the membership, and frees the reserved subnets, of each host that is no longer routed to and whose node IP
-     * another host now has, as after a replacement or renaming. The other host must not be configured as short-lived.
+     * Stops expecting each gone host whose node IP another lasting host has taken, as after a replacement or renaming.
+     * This frees the reserved subnets of the gone host.
      */
     private void giveWayToSuccessors() {
         Set<Ipv4> ofLasting = new HashSet<>();
@@ -383,10 +377,7 @@ public final class HostRegister {
         }
     }
 
-    /**
-     * Saves the host records soon if they changed. The agent calls this after each update of the routes and when it
-     * stops.
-     */
+    /** Saves the host records soon if they changed. The agent calls this after each pass and when it stops. */
     public synchronized void storeChanges() {
         if (changed || deaths.size() != dead().size()) {
             store();
@@ -401,8 +392,8 @@ public final class HostRegister {
         List<HostRecord> former = byLoss(HostRecord::isFormer);
         former.subList(0, Math.max(0, former.size() - MAX_FORMER)).forEach(host -> records.remove(host.node.name()));
         deaths = listed(gone.stream().map(host -> host.death).filter(Objects::nonNull));
-        // Dead hosts remain members. The members are written in the order in which they joined, not sorted by time of
-        // loss, so that a host's death does not reorder the long member file and force a rewrite.
+        // The file "nodes" lists the expected hosts, dead ones included, in the order in which they joined. It is not
+        // sorted by time of loss, so that a host's death does not force a rewrite of this long file.
         files.nodes()
                 .keep()
                 .accept(all().filter(host -> host.expected)
@@ -425,10 +416,7 @@ public final class HostRegister {
         return host != null && host.saidToHaveLeft;
     }
 
-    /**
-     * Returns, sorted by name, the hosts that this host no longer routes to, but that are still mesh members: for
-     * example, they have not announced a leave and no operator has removed them. The class comment has all conditions.
-     */
+    /** Returns the hosts that have lost their routes but are still expected back, sorted by name. */
     public synchronized List<KnownNode> gone() {
         return all().filter(HostRecord::isGone)
                 .map(host -> host.node)
@@ -436,7 +424,7 @@ public final class HostRegister {
                 .toList();
     }
 
-    /** Returns for monitoring the hosts that died within the last hour, as of the last update of the routes. */
+    /** Returns for monitoring the hosts that died within the last hour, as of the last pass. */
     public synchronized List<DeadHost> dead() {
         return listed(deaths.stream());
     }
@@ -451,7 +439,7 @@ public final class HostRegister {
         return all().filter(host -> !host.isFormer()).map(HostRecord::entry).toList();
     }
 
-    /** Returns the named peer if this host routes to it, or if it is unreachable and expected back. */
+    /** Returns the named host if this host routes to it, or if it is gone and still expected back. */
     public synchronized Optional<HostEntry> member(NodeName name) {
         HostRecord host = records.get(name);
         return host == null || host.isFormer() ? Optional.empty() : Optional.of(host.entry());

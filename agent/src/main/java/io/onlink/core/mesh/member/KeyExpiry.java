@@ -6,8 +6,9 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * After a mesh key is deleted, a silent peer must show another key within {@link KeyProofs#GRACE}, or it loses its routes. If no peer does, this
- * host may have deleted the wrong key. Times are nanoseconds of a monotonic clock.
+ * Expels the silent peers that may have only a deleted mesh key. Such a peer must prove within {@link KeyProofs#GRACE}
+ * that it has a remaining key, or it loses its routes. If no peer does, this host may have deleted the wrong key. Times
+ * are nanoseconds of a monotonic clock.
  */
 final class KeyExpiry {
     private final KeyProofs proofs;
@@ -25,7 +26,10 @@ final class KeyExpiry {
         this.keepsRoutesAlone = keepsRoutesAlone;
     }
 
-    /** What is known about a silent peer, if its mesh key counts too. Empty if the peer is expelled. */
+    /**
+     * Returns why a silent peer keeps its routes, given the result {@code known} of its liveness probe. Returns nothing
+     * if the peer is expelled, because it has not proven in time that it has a remaining mesh key.
+     */
     Optional<Silence> judge(Advertisement advert, Silence known, long silentSince, long now) {
         OptionalLong deletedAt = proofs.unprovenSince(advert);
         if (deletedAt.isEmpty()) {

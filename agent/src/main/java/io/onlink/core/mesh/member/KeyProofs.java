@@ -15,31 +15,34 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Which peers have shown a remaining mesh key since a key was deleted. The proof is a gossip message or a probe from the
- * peer itself. News from other members proves nothing: they may still have the deleted key.
+ * Records which peers have proven, since a mesh key was deleted, that they have a remaining key. The proof is a gossip
+ * message or a probe from the peer itself. News from other members proves nothing: they may still have the deleted key.
  *
- * <p>Keys are given as fingerprints, times in nanoseconds of a monotonic clock. Any thread.
+ * <p>Keys are given as fingerprints, times in nanoseconds of a monotonic clock. Any thread may use this class.
  */
 public final class KeyProofs {
     /**
-     * How long a silent peer may take for its proof: enough for a restart of its agent. With the time until gossip loses it
-     * and its host is asked, it is gone within 30 s.
+     * A silent peer has this long to prove that it has a remaining mesh key, which is enough for a restart of its
+     * agent. With the delays of gossip and of the liveness probe, a peer without proof is gone within 30 s.
      */
     public static final Duration GRACE = Duration.ofSeconds(18);
 
-    /** A deletion stays pending for this time after the last peer was checked, so that the peers are saved first. */
+    /** A key deletion stays pending for this long after the last peer's proof, so that the peers are saved first. */
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
-    /** Stored beside the fingerprints once a deletion has been checked. New peers need a proof in all later runs too. */
+    /**
+     * This word is stored beside the fingerprints once all peers have been checked after a key deletion. It tells all
+     * later runs that new peers still need a proof.
+     */
     private static final String DELETED = "deleted";
 
     private final Consumer<List<String>> store;
     private Set<String> keys;
 
-    /** Deleted keys that may have admitted a peer. They stay in the store, so that a restart continues the check. */
+    /** The deleted keys that may have admitted a peer. They stay stored, so that a restart continues the check. */
     private final Set<String> pending = new HashSet<>();
 
-    /** Whether this run or an earlier one has finished the check of a deletion. */
+    /** Whether this run or an earlier run has finished checking all peers after the deletion of a mesh key. */
     private boolean checked;
 
     private final Set<Ipv4> proven = new HashSet<>();
@@ -48,10 +51,10 @@ public final class KeyProofs {
     private OptionalLong checkedAt = OptionalLong.empty();
 
     /**
-     * Continues after the previous run.
+     * Continues with the key fingerprints that the agent's previous run has stored.
      *
-     * @param stored what that run gave to its store; empty if that is unknown
-     * @param store keeps fingerprints for the next run, without waiting
+     * @param stored the last list that the previous run gave to {@code store}; empty if that is unknown
+     * @param store saves fingerprints for the next run, without blocking
      */
     public KeyProofs(List<String> stored, Consumer<List<String>> store) {
         this.keys = stored.stream().filter(line -> !line.equals(DELETED)).collect(Collectors.toSet());
@@ -59,15 +62,15 @@ public final class KeyProofs {
         this.store = store;
     }
 
-    /** For a node whose keys never change. */
+    /** Returns an instance that stores nothing, for a node whose mesh keys never change. */
     public static KeyProofs none() {
         return new KeyProofs(List.of(), keys -> {});
     }
 
     /**
-     * Sets the keys. Gossip and probes must already refuse all others.
+     * Sets the current mesh keys. Gossip and probes must already refuse all other keys.
      *
-     * @return the keys that this deletes
+     * @return the fingerprints of the keys that this call deletes
      */
     public synchronized Set<String> keys(Collection<String> fingerprints, long now) {
         Set<String> deleted = new TreeSet<>(keys);
@@ -95,7 +98,9 @@ public final class KeyProofs {
         store.accept(List.copyOf(all));
     }
 
-    /** A gossip message has arrived. Its seal covers the boot id but not the address, so both must be the peer's. */
+    /**
+     * Notes a gossip message as a proof. Its seal does not cover the address, so the boot id must be the peer's too.
+     */
     public synchronized void gossipFrom(Ipv4 address, long boot) {
         if (deletedAt.isPresent()) {
             bootsHeard.put(address, boot);
@@ -109,19 +114,25 @@ public final class KeyProofs {
         }
     }
 
-    /** The previous run has stored this peer, or it returns with the proof that it had. That is a proof, unless a deletion is pending. */
+    /**
+     * Counts a peer as proven that the previous run has stored, or that returns from being absent with an earlier
+     * proof. Does nothing while a key deletion is pending.
+     */
     synchronized void restored(Advertisement advert) {
         if (checked && !isPending()) {
             proven.add(advert.nodeIp());
         }
     }
 
-    /** Whether a peer may be stored for the next run, which checks it again only if a deletion is pending. */
+    /**
+     * Returns whether the peer may be saved for the next run. That run checks saved peers only if a key deletion is
+     * pending, so otherwise the peer must not owe a proof.
+     */
     public synchronized boolean mayStore(Advertisement advert) {
         return isPending() || unprovenSince(advert).isEmpty();
     }
 
-    /** When the last key was deleted, if the peer has given no proof since. */
+    /** Returns when a mesh key was last deleted; empty if none was, or if the peer has given its proof since. */
     synchronized OptionalLong unprovenSince(Advertisement advert) {
         if (bootsHeard.remove(advert.nodeIp(), advert.boot())) {
             proven.add(advert.nodeIp());
@@ -135,9 +146,9 @@ public final class KeyProofs {
     }
 
     /**
-     * Ends a pending deletion once all peers have given their proof.
+     * Ends a pending key deletion once all peers have proven that they have a remaining key.
      *
-     * @param applied whether the kernel has routes to these peers only
+     * @param applied whether the kernel has routes only to {@code peers}
      */
     public synchronized void afterPass(Collection<Advertisement> peers, boolean applied, long now) {
         if (deletedAt.isEmpty()) {

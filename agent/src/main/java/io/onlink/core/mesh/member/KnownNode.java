@@ -10,13 +10,13 @@ import io.onlink.core.mesh.grant.GrantToken;
 import java.util.Optional;
 
 /**
- * What identifies a host from one run to the next.
+ * The name, node IP and node key that identify a host from one run to the next.
  *
  * @param key empty for an agent without node keys
- * @param since when the host that has this record first saw that key, in seconds since 1970; for display only
+ * @param since when the host that keeps this record first saw that key, in seconds since 1970; for display only
  */
 public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Granted grant, long since) {
-    /** In place of a missing word. */
+    /** Stands for a missing node key or signature in a line of text. */
     public static final String NONE = "-";
 
     /** The kind of a host's grant. The names are part of the files and the wire format. */
@@ -34,7 +34,7 @@ public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Grant
         return new KnownNode(advert.name(), advert.nodeIp(), advert.key(), Granted.of(advert.grant()), since);
     }
 
-    /** The opposite of {@link #toString}; throws {@link IllegalArgumentException}. */
+    /** Parses a line that {@link #toString} has written, or throws {@link IllegalArgumentException}. */
     public static KnownNode parse(String line) {
         String[] words = line.split(" ", 6);
         if (words.length != 5) {
@@ -48,14 +48,14 @@ public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Grant
                 Long.parseLong(words[4]));
     }
 
-    /** Empty behind shared NAT: only the {@link Placeholder} of such a host is stored. */
+    /** Returns the host's address; empty behind shared NAT, where only the host's {@link Placeholder} is stored. */
     public Optional<HostAddress> address() {
         return key.map(Placeholder::of).equals(Optional.of(nodeIp))
                 ? Optional.empty()
                 : Optional.of(HostAddress.of(nodeIp));
     }
 
-    /** One line of ASCII. */
+    /** Returns {@code NAME NODE_IP KEY GRANT SINCE} as one line of ASCII, which {@link #parse} reads. */
     @Override
     public String toString() {
         return name + " " + nodeIp + " " + key.map(NodeKey::toString).orElse(NONE) + " " + grant + " " + since;

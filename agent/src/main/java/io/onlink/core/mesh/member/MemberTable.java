@@ -29,12 +29,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This class decides which peers this host routes to. {@link PeerState} explains the states of a peer and the events
- * that change them. Each change is reported to the {@link HostRegister}, which decides whether a lost host is expected
- * back.
+ * Decides which peers this host routes to. {@link PeerState} explains the states of a peer and the events that change
+ * them. Each change is reported to the {@link HostRegister}, which decides whether a lost host is expected back.
  *
- * <p>Only the thread that updates the kernel's routes (the route loop) uses this class. Times are arguments, in
- * nanoseconds of a monotonic clock.
+ * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
 public final class MemberTable {
     /**
@@ -44,19 +42,19 @@ public final class MemberTable {
     static final Duration GRACE = Duration.ofSeconds(5);
 
     /**
-     * If this host has fewer peers than this and none of them answers, it does not assume that it is cut off from the
-     * network, because all of them may really have died.
+     * If this host has fewer peers than this and none of them answers, it does not assume that it is isolated, because
+     * all of them may really have died.
      */
     static final int FEW = 3;
 
     /**
-     * These settings decide how long this host keeps its routes to a peer whose agent gossip no longer hears.
+     * These settings decide how long this host keeps its routes to a silent peer.
      *
-     * @param hold how long the routes stay if the peer's host answers probes on the underlay only
+     * @param hold how long the routes stay if the peer's host answers liveness probes on the underlay only
      * @param holdLimitsTunnel whether {@code hold} also applies to a host that answers through the tunnel
      * @param keepWhenIsolated whether the routes stay while this host hears no peer at all
-     * @param credible tests whether an advertisement has a usable underlay address, valid counters and, if required, a
-     *     signed permission to join. An advertisement that fails does not count as hearing its sender
+     * @param credible tests whether an advertisement has a usable node IP, valid counters and, if required, an
+     *     approval. An advertisement that fails does not count as hearing its sender
      */
     public record Policy(
             Duration hold, boolean holdLimitsTunnel, boolean keepWhenIsolated, Predicate<Advertisement> credible) {}
@@ -66,10 +64,7 @@ public final class MemberTable {
         /** Returns whether the peer can be probed only through its tunnel, and has never answered through it. */
         boolean isUntried(NodeName name);
 
-        /**
-         * Returns the named peer, listing only the subnets that this host routes to it; empty if there are no such
-         * subnets.
-         */
+        /** Returns the named peer with only the subnets that this host routes to it; empty if there are none. */
         default Optional<Peer> accepted(NodeName name) {
             return Optional.empty();
         }
@@ -80,9 +75,8 @@ public final class MemberTable {
         }
 
         /**
-         * Returns whether the removed routes to a peer must stay removed even if it answers a probe. That is so if the
-         * peer might have been removed from the mesh, or might know only a mesh key (a secret that members share) that
-         * has been deleted on this host.
+         * Returns whether an absent peer must stay without routes even if it answers a liveness probe. That is so if
+         * the peer might have been removed from the mesh, or might have only a mesh key that this host has deleted.
          */
         default boolean mustNotReturn(Advertisement advert) {
             return false;
@@ -98,10 +92,7 @@ public final class MemberTable {
         default void lost(NodeName name) {}
     }
 
-    /**
-     * A change says that a peer has entered another state, or that this host now has another reason to keep its routes
-     * to a peer whose agent gossip no longer hears ({@link PeerState#SILENT}).
-     */
+    /** A change says that a peer has entered another state, or that a silent peer keeps its routes for a new reason. */
     public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
 
     private final Policy policy;
@@ -113,8 +104,8 @@ public final class MemberTable {
     private final HostRegister register;
 
     /**
-     * This map has the peers that this host routes to or still probes. It keeps the order of insertion: gossip lists
-     * the peers by name, so sorting them later takes less work.
+     * The records of the alive, silent and absent peers. The map keeps the order of insertion: gossip lists the peers
+     * by name, so sorting them later takes less work.
      */
     private final Map<NodeName, PeerRecord> records = new LinkedHashMap<>();
 
@@ -129,8 +120,8 @@ public final class MemberTable {
     private int left;
 
     /**
-     * This is true if the last liveness probe suggested that this host is cut off from the network, and no peer has
-     * been heard since. Probes are sent less often while it is true.
+     * True if the last liveness probe suggested that this host is isolated, and no peer has been heard since. Probes
+     * are sent less often in that state.
      */
     private boolean alone;
 
@@ -267,9 +258,8 @@ public final class MemberTable {
     }
 
     /**
-     * Keeps probing a peer whose routes are being removed ({@link PeerState#ABSENT}). Returns false if too many peers
-     * are in that state already, if this peer cannot be probed, or if a mesh key (a secret that members share) was
-     * deleted on this host and the peer has not since proven that it has a remaining one.
+     * Makes a peer that is losing its routes {@link PeerState#ABSENT}. Returns false if too many peers are absent, if
+     * this peer cannot be probed, or if it has not proven a remaining mesh key since this host deleted a key.
      */
     private boolean beginAbsence(Silent peer, Departure why, long now) {
         if (absent.size() >= Absence.MAX_PEERS
@@ -356,17 +346,14 @@ public final class MemberTable {
                 && lastAnswerAt.getAsLong() - peer.askedAt.orElseThrow() >= 0;
         peer.askedAt = OptionalLong.empty();
         Optional<Silence> found = Silence.after(answer, !keepsRoutesAlone() || othersAnswer);
-        // Probes are sent less often while this host seems cut off from the network (alone). A probe that could not be
-        // sent does not start that state while gossip still hears peers.
+        // Probes are sent less often while this host seems isolated (alone). A probe that could not be sent does not
+        // start that state while gossip still hears peers.
         alone = found.equals(Optional.of(Silence.ISOLATED))
                 && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         return found;
     }
 
-    /**
-     * Records whether the peer's host has answered, and starts or stops the timer after which the routes to that host
-     * are removed.
-     */
+    /** Records whether the peer's host has answered, and starts or stops the peer's {@link Policy#hold} timer. */
     private void noteSilence(Silent peer, Silence known, long now) {
         if (known == Silence.REACHABLE || known == Silence.UNDERLAY) {
             lastAnswerAt = OptionalLong.of(now);
@@ -413,8 +400,8 @@ public final class MemberTable {
     }
 
     /**
-     * Stops probing a lost peer if the time limit for probing has passed, if the peer is no longer expected or allowed
-     * to return, or if another peer has its node IP. Returns whether probing has stopped.
+     * Stops probing an absent peer if its time is up, if it is no longer expected or allowed to return, or if another
+     * peer has its node IP. Returns whether probing has stopped.
      */
     private boolean endAbsenceIfDue(Absent peer, Set<Ipv4> takenNodeIps, long now) {
         if (now - peer.until >= 0) {
@@ -428,8 +415,8 @@ public final class MemberTable {
     }
 
     /**
-     * Drops the peers restored from disk that have not answered in time. Also stops probing each peer whose routes were
-     * removed, if it meets one of the conditions listed at {@link #endAbsenceIfDue}.
+     * Drops the peers restored from disk that have not answered in time. Also stops probing each absent peer that meets
+     * a condition of {@link #endAbsenceIfDue}.
      */
     public void expire(long now) {
         register.takeEnded().forEach((name, cause) -> {
@@ -447,10 +434,7 @@ public final class MemberTable {
         }
     }
 
-    /**
-     * Stops probing each peer whose routes were removed, if one of its subnets overlaps a subnet of {@code owners}, the
-     * peers that this host now routes to.
-     */
+    /** Stops probing each absent peer with a subnet that overlaps a subnet of the routed peers in {@code owners}. */
     public void giveWayTo(List<Peer> owners) {
         if (absent.size() > 0) {
             OwnedSubnets owned = new OwnedSubnets(owners);
@@ -463,8 +447,8 @@ public final class MemberTable {
     }
 
     /**
-     * Drops a peer whose machine is known to be deleted, and returns true. Does nothing and returns false if the peer is
-     * unknown, is currently heard in gossip, or has restarted its agent since the advertisement {@code advert}.
+     * Drops a peer whose machine is known to be deleted, and returns true. Does nothing and returns false if the peer
+     * is unknown, is alive, or is silent with another run than that of {@code advert}.
      */
     public boolean deleted(Advertisement advert, long now) {
         PeerRecord peer = records.get(advert.name());
@@ -480,7 +464,7 @@ public final class MemberTable {
         return false;
     }
 
-    /** Stops routing to the peer that is named in the advertisement {@code advert}, if this host routes to it. */
+    /** Stops routing to the peer that is named in {@code advert}, if this host routes to it. */
     void endRoutes(Advertisement advert, Cause cause, long now) {
         PeerRecord peer = routed(advert.name());
         if (peer != null) {
@@ -488,31 +472,27 @@ public final class MemberTable {
         }
     }
 
-    /**
-     * Returns the peers that need a liveness probe now, among the peers that this host routes to but gossip no longer
-     * hears. The caller must pass each probe's result to {@link #answered}.
-     */
+    /** Returns the silent peers whose liveness probe is due. The caller must pass each result to {@link #answered}. */
     public List<Advertisement> due(long now) {
         return silent.due(peer -> alone && peer.silence == Silence.ISOLATED, now);
     }
 
     /**
-     * Returns the peers that need a liveness probe now, among the peers that this host no longer routes to. The caller
-     * must install routes to {@link #absentAddresses} before it sends the probes.
+     * Returns the absent peers whose liveness probe is due. The caller must install routes to {@link #absentAddresses}
+     * before it sends the probes.
      */
     public List<Advertisement> dueAbsent(long now) {
         return absent.due(peer -> true, now);
     }
 
-    /** Returns the nanoseconds until the next liveness probe of any peer that gossip no longer hears. */
+    /** Returns the nanoseconds until the next liveness probe of any silent or absent peer. */
     public OptionalLong untilDue(long now) {
         return LongStream.concat(silent.waits(now), absent.waits(now)).min();
     }
 
     /**
      * Returns the nanoseconds until the next of these timeouts: a peer restored from disk expires, other hosts may take
-     * the subnets of a peer that is still routed to but unheard in gossip, or the probing of a peer whose routes were
-     * removed ends.
+     * the subnets of a silent peer, or the probing of an absent peer ends.
      */
     public OptionalLong untilChange(long now) {
         LongStream ofSilent = silent.peers()
@@ -526,8 +506,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns whether this host, when no peer answers, assumes that it is cut off and keeps its routes. The result is
-     * false if all peers are configured as short-lived (ephemeral), because an autoscaler may end them all at once.
+     * Returns whether this host, when no peer answers, assumes that it is isolated and keeps its routes. The result is
+     * false if all peers are short-lived, because an autoscaler may end them all at once.
      */
     private boolean keepsRoutesAlone() {
         return policy.keepWhenIsolated()
@@ -556,9 +536,8 @@ public final class MemberTable {
     }
 
     /**
-     * Notes that this agent was paused, and could receive nothing, until {@code now}. This restarts the period
-     * {@link KeyProofs#GRACE}: after a mesh key is deleted on this host, a peer that gossip does not hear must prove
-     * within that period that it has a remaining key, or the routes to it are removed.
+     * Notes that this agent was paused, and could receive nothing, until {@code now}. Silent peers get the whole of
+     * {@link KeyProofs#GRACE} again to prove that they have a remaining mesh key after a key was deleted.
      */
     public void interrupted(long now) {
         keyExpiry.interrupted(now);
@@ -579,10 +558,7 @@ public final class MemberTable {
         return all;
     }
 
-    /**
-     * Returns the hosts that this host has stopped routing to, or whose return from an outage it has stopped expecting,
-     * since the last call.
-     */
+    /** Returns the hosts that have lost their routes, or have ceased to be expected back, since the last call. */
     public Map<NodeName, Departure> departures() {
         Map<NodeName, Departure> all = Map.copyOf(departures);
         departures.clear();
@@ -602,7 +578,7 @@ public final class MemberTable {
         return records.size() - absent.size();
     }
 
-    /** Returns the underlay addresses that both a peer without routes and a peer with routes have advertised. */
+    /** Returns the node IPs of absent peers that a peer with routes also advertises. */
     private Set<Ipv4> takenNodeIps() {
         Set<Ipv4> ofAbsent = absent.peers().map(peer -> peer.advert.nodeIp()).collect(Collectors.toSet());
         return routed().map(peer -> peer.advert.nodeIp())
@@ -622,10 +598,9 @@ public final class MemberTable {
     }
 
     /**
-     * Returns all advertisements, including those that duplicate a name or fail {@link Policy#credible}. A peer that
-     * gossip does not hear gets the lowest priority in subnet conflicts once it has been unheard for the duration
-     * {@link Policy#hold}, or if its routes were removed and later restored. This lets a live host take over its
-     * subnet.
+     * Returns all advertisements, including those that duplicate a name or fail {@link Policy#credible}. A silent peer
+     * loses its seniority once it has been silent for {@link Policy#hold}, or if it has been absent. This lets a live
+     * host take over its subnet.
      */
     public List<Advertisement> claims(long now) {
         List<Advertisement> adverts = new ArrayList<>(runs.others());
@@ -656,22 +631,19 @@ public final class MemberTable {
         return silent.peers().filter(peer -> peer.yields).map(PeerRecord::name).collect(Collectors.toSet());
     }
 
-    /**
-     * Returns the peers that gossip no longer hears but this host still routes to, each with the reason why the routes
-     * stay.
-     */
+    /** Returns the silent peers, each with the reason why its routes stay. */
     public Map<NodeName, Silence> silent() {
         return silent.peers().collect(Collectors.toMap(PeerRecord::name, peer -> peer.silence));
     }
 
-    /** Returns the last advertisements of the peers that this host no longer routes to, but still probes. */
+    /** Returns the last advertisements of the absent peers. */
     public List<Advertisement> absent() {
         return absent.peers().map(peer -> peer.advert).toList();
     }
 
     /**
-     * Among the peers whose routes were removed because they stopped answering, returns those that need a route for
-     * probes through the tunnel. Each result lists only the peer's tunnel addresses in place of its subnets.
+     * Returns the absent peers that need a route for liveness probes through the tunnel. Each result lists only the
+     * peer's tunnel addresses in place of its subnets.
      */
     public List<Peer> absentAddresses() {
         return absent.peers()
@@ -695,7 +667,7 @@ public final class MemberTable {
         return routedCount() - silent.size();
     }
 
-    /** Counts the unresponsive peers that this host still routes to, because this host itself may be isolated. */
+    /** Counts the silent peers that keep their routes only because this host itself may be isolated. */
     public int isolated() {
         return (int)
                 silent.peers().filter(peer -> peer.silence == Silence.ISOLATED).count();

@@ -28,16 +28,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This check filters gossip's list of members for the {@link MemberTable}, so that no member can impersonate a known
- * host that has a node key (its own signing key). docs/internals/trust.md has the rules.
+ * Filters gossip's list of members for the {@link MemberTable}, so that no member can impersonate a known host that has
+ * a node key. docs/internals/trust.md has the rules.
  *
- * <p>A <em>claim</em> here is an advertisement, in which a host states its name, node IP and subnets. It is
- * <em>known</em> if the member table already has it. To get a <em>confirmation</em> of a claim, this agent sends random
- * numbers to the claim's node IP. The advertising agent must return them. If the claim would replace a known claim with
- * the same name or node IP, the agent process that sent the known claim is asked too, and the confirmation fails if
- * that process answers with a claim other than the new one.
+ * <p>An advertisement is <em>known</em> if the member table already has it. To get a <em>confirmation</em> of an
+ * advertisement, this agent sends random numbers to its node IP. The advertising agent must return them. If the
+ * advertisement would replace a known one with the same name or node IP, the run that sent the known one is asked too.
+ * The confirmation fails if that run answers with an advertisement other than the new one.
  *
- * <p>Only the thread that updates the kernel's routes uses this class. Times are nanoseconds of a monotonic clock.
+ * <p>Only the loop's thread uses this class. Times are nanoseconds of a monotonic clock.
  */
 public final class NodeKeyCheck {
     /**
@@ -69,10 +68,7 @@ public final class NodeKeyCheck {
     private final Exclusions exclusions;
     private final BiConsumer<Advertisement, Advertisement> confirm;
 
-    /**
-     * For each advertisement that is not accepted yet, the map says since when it waits and when to ask its sender
-     * next. The key is the sender's boot id, a random number that identifies one run of an agent.
-     */
+    /** By boot id, since when each advertisement that is not accepted yet waits, and when to ask its sender next. */
     private Map<Long, Doubt> doubts = Map.of();
 
     private IdentityHashMap<Advertisement, Boolean> signatures = new IdentityHashMap<>();
@@ -121,8 +117,8 @@ public final class NodeKeyCheck {
         pass.addPreferred();
         pass.ask();
         exclusions.heard(pass.removed);
-        // If the agent at a node IP has confirmed an advertisement as its own, those of other agent processes for that
-        // node IP are dropped, even if their generation number says that they started later.
+        // If the agent at a node IP has confirmed an advertisement as its own, the advertisements of other runs for
+        // that node IP are dropped, even if they have a higher generation.
         for (Advertisement winner : pass.winners) {
             pass.alive.removeIf(advert -> advert.nodeIp().equals(winner.nodeIp()) && advert.boot() != winner.boot());
         }
@@ -183,7 +179,7 @@ public final class NodeKeyCheck {
         return unconfirmed;
     }
 
-    /** A pass sorts one list of members for {@link #filter} into authentic and possibly forged advertisements. */
+    /** Sorts one list of members into authentic and possibly forged advertisements, for one call of {@link #filter}. */
     private final class Pass {
         final List<Advertisement> alive = new ArrayList<>();
         final List<Advertisement> winners = new ArrayList<>();
@@ -203,8 +199,8 @@ public final class NodeKeyCheck {
         final Set<NodeName> waiting = new TreeSet<>();
 
         /**
-         * This is true if several advertisements use the same new host name. The member table picks one of them now,
-         * and {@link #filter} must run again to check the others against it.
+         * True if several advertisements use the same new host name. The member table picks one of them, and {@link
+         * #filter} must run again to check the others against it.
          */
         boolean undecided;
 
@@ -269,10 +265,7 @@ public final class NodeKeyCheck {
             }
         }
 
-        /**
-         * Returns whether both advertisements are equal. Their seniority (the rank by who claimed subnets first) is
-         * ignored if {@code advert} has the seniority 0, which means that it has no rank yet.
-         */
+        /** Returns whether both advertisements are equal. Seniority is ignored if {@code advert} has no rank yet. */
         @SuppressWarnings("ReferenceEquality") // An unchanged advertisement is usually the same object.
         private boolean isSame(Advertisement advert, Advertisement known) {
             return advert == known
@@ -285,9 +278,9 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the advertisement {@code advert} may use its node IP. A node IP belongs to the signing key
-         * that was accepted for it, also across agent restarts. An advertisement without that key's signature counts
-         * only if the agent at that node IP confirms having sent it.
+         * Returns whether {@code advert} may use its node IP. A node IP belongs to the node key that was accepted for
+         * it, also across agent restarts. An advertisement without that key's signature counts only if the agent at
+         * that node IP confirms having sent it.
          *
          * @param named the already accepted advertisement with the same host name, if any
          */
@@ -317,8 +310,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the advertisement {@code advert} replaces {@code known}, the accepted one with the same node
-         * IP. For that, the agent at that node IP must confirm having sent {@code advert}.
+         * Returns whether {@code advert} replaces {@code known}, the accepted advertisement with the same node IP. For
+         * that, the agent at that node IP must confirm having sent {@code advert}.
          */
         private boolean takeOver(Advertisement advert, Advertisement known) {
             boolean sameName = advert.name().equals(known.name());
@@ -342,8 +335,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the advertisement {@code advert} is allowed to use its host name. {@code known} is the already
-         * accepted advertisement with that name, if any, and can have a different node IP.
+         * Returns whether {@code advert} may use its host name. {@code known} is the already accepted advertisement
+         * with that name, if any, and can have a different node IP.
          */
         private boolean mayUseName(Advertisement advert, @Nullable Advertisement known) {
             if (known == null
@@ -358,9 +351,8 @@ public final class NodeKeyCheck {
             if (isHeard(known)
                     && advert.boot() != known.boot()
                     && !known.subnets().isEmpty()) {
-                // The member table gets the new advertisement without subnets and with the lowest priority in
-                // conflicts. So the known advertisement keeps the host name, and the new one is reported as a duplicate
-                // name.
+                // The member table gets the new advertisement without subnets and seniority. So the known advertisement
+                // keeps the host name, and the new one is reported as a duplicate name.
                 alive.add(advert.withoutRights());
                 preferred.add(known);
             } else if (advert.key().equals(known.key()) && isSigned(advert)) {
@@ -371,7 +363,10 @@ public final class NodeKeyCheck {
             return false;
         }
 
-        /** With grants, a removal of the name would also revoke the grant of the host that is to replace it. */
+        /**
+         * Returns advice on how to free the name of a host that is gone for good. With grants, the advice avoids {@code
+         * onlink remove}, which would also revoke the grant of the replacing host.
+         */
         private String ifGone(NodeName name) {
             return ". If the first host is gone for good, run "
                     + (rules.approver().isPresent()
@@ -381,9 +376,9 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the agent at the advertised address has confirmed that it sent the advertisement
-         * {@code advert}. If not, that agent is asked to. No agent is asked, and the result is false, if the two
-         * advertisements differ and the sender of either is behind a shared NAT address.
+         * Returns whether the agent at the advertised address has confirmed that it sent {@code advert}. If not, that
+         * agent is asked to. No agent is asked, and the result is false, if the two advertisements differ and the
+         * sender of either is behind shared NAT.
          *
          * @param known the accepted advertisement that {@code advert} would replace, or {@code advert} itself if no
          *     replacement is being checked
@@ -413,8 +408,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Records that the advertisement {@code advert} is not accepted yet. If it has overwritten the accepted
-         * advertisement {@code known} in gossip, {@link #filter} returns {@code known} in its place.
+         * Records that {@code advert} is not accepted yet. If it has overwritten the accepted advertisement {@code
+         * known} in gossip, {@link #filter} returns {@code known} in its place.
          */
         private Doubt doubt(Advertisement advert, @Nullable Advertisement known, String reason) {
             Doubt doubt = doubts.getOrDefault(advert.boot(), new Doubt(now, now));
@@ -449,10 +444,7 @@ public final class NodeKeyCheck {
             return runs.contains(advert.boot());
         }
 
-        /**
-         * Returns the known host with this node IP, or null. Among several hosts, the one that claimed its subnets
-         * first is returned.
-         */
+        /** Returns the known host with this node IP, or null. Among several hosts, the most senior one is returned. */
         private @Nullable Advertisement at(Ipv4 nodeIp) {
             if (byAddress == null) {
                 byAddress = members.peers().stream()

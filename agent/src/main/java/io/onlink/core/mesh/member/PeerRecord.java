@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A record describes one peer in the {@link MemberTable}. Its subclass says whether the peer's agent answers in gossip
- * ({@link Alive}) and, if not, whether this host still routes to the peer ({@link Silent}) or has removed those routes
- * but still probes the peer ({@link Absent}). Times are nanoseconds of a monotonic clock.
+ * The state of one peer in the {@link MemberTable}. There is a subclass for each {@link PeerState} that the table
+ * tracks: {@link Alive}, {@link Silent} and {@link Absent}. Times are nanoseconds of a monotonic clock.
  */
 abstract sealed class PeerRecord {
     final Advertisement advert;
@@ -24,24 +23,20 @@ abstract sealed class PeerRecord {
         return advert.name();
     }
 
-    /** This record describes a peer whose agent gossip reports as alive. It needs only the peer's advertisement. */
+    /** A peer whose agent gossip hears. */
     static final class Alive extends PeerRecord {
         Alive(Advertisement advert) {
             super(advert, PeerState.ALIVE);
         }
     }
 
-    /**
-     * This record describes a peer whose agent no longer answers in gossip. This agent probes the peer's kernel to find
-     * out whether the host is still up.
-     */
+    /** A silent or absent peer. Gossip does not hear its agent, so its kernel gets liveness probes. */
     abstract static sealed class Unheard extends PeerRecord {
         /** Gossip stopped hearing the peer's agent at this time. */
         final long silentSince;
 
         /**
-         * The setting {@code hold}, which limits how long a peer keeps its routes while its agent does not answer,
-         * counts from this time. The value is empty while that limit does not apply.
+         * The setting {@code hold}, the time limit for the peer's routes, counts from here. Empty if no limit applies.
          */
         OptionalLong holdSince = OptionalLong.empty();
 
@@ -74,36 +69,27 @@ abstract sealed class PeerRecord {
 
     /** Gossip no longer hears the agent of a silent peer, but this host still routes to that peer. */
     static final class Silent extends Unheard {
-        /**
-         * This host keeps its routes to the peer for this reason, although the peer's agent does not answer in gossip.
-         * The reason follows from the result of the last liveness probe.
-         */
+        /** Why this host keeps its routes to the silent peer, according to the last liveness probe. */
         Silence silence = Silence.ASKED;
 
-        /**
-         * The peer's host last answered a tunnel or underlay probe at this time; initially, this record's creation
-         * time.
-         */
+        /** When the peer's host last answered through the tunnel or on the underlay; at first, when it fell silent. */
         long answeredAt;
 
         /** The pending liveness probe was sent at this time. It is empty if no probe awaits a result. */
         OptionalLong askedAt = OptionalLong.empty();
 
-        /**
-         * This is true if the peer is a LAN's gateway and has not answered a probe in time, so that a standby gateway
-         * should take over.
-         */
+        /** True if the peer is a LAN's gateway and has not answered in time, so that a standby should take over. */
         boolean yields;
 
         /** This agent knows the peer only from its state directory, and has had no answer from it yet. */
         boolean cached;
 
-        /** This is true if the routes to the peer were removed for a while, so another host may have its subnet now. */
+        /** True if the peer has been absent, so that another host may have taken its subnet meanwhile. */
         private boolean wasAbsent;
 
         /**
-         * This is the serial number of the last liveness probe of this peer, or 0 before the first probe. When probes
-         * of several peers are due, the peer with the lowest number is probed first.
+         * The serial number of the last liveness probe of this peer, or 0 before the first probe. When probes of
+         * several peers are due, the peer with the lowest number is probed first.
          */
         private long turn;
 
@@ -139,9 +125,8 @@ abstract sealed class PeerRecord {
         }
 
         /**
-         * Returns whether this peer loses to a live host that claims the same subnets. That is so if the peer's routes
-         * were removed and then restored since gossip last heard its agent, or if gossip has not heard that agent for
-         * the time {@code hold}.
+         * Returns whether this peer loses to a live host that claims the same subnets. That is so if the peer has been
+         * absent since gossip last heard its agent, or has been silent for the time {@code hold}.
          */
         boolean ranksLast(Duration hold, long now) {
             return wasAbsent || now - silentSince >= hold.toNanos();
@@ -149,13 +134,13 @@ abstract sealed class PeerRecord {
     }
 
     /**
-     * This record describes a peer that answered neither gossip nor liveness probes, so this host has removed its
-     * routes to that peer. The routes are restored if a later probe through the tunnel succeeds.
+     * A peer that has lost its routes, because it answered neither gossip nor liveness probes. The routes return if a
+     * later probe through the tunnel succeeds.
      */
     static final class Absent extends Unheard {
         final Absence absence;
 
-        /** This agent stops probing the unreachable peer at this time. */
+        /** This agent stops probing the absent peer at this time. */
         final long until;
 
         /** A machine has answered at the peer's node IP since this time, but not through the tunnel. */

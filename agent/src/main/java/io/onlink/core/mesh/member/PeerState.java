@@ -9,10 +9,9 @@ package io.onlink.core.mesh.member;
  * answer through the tunnel restores the routes. After that the peer is gone, and gets routes again only when its agent
  * answers in gossip. The mesh still expects a gone peer to return, but not a former peer.
  *
- * <p>Below, "forget" is the command {@code onlink forget}, and to "ask" is to send a probe. {@code hold} is a
- * configured time limit. "Its Node" is the peer's Kubernetes Node object. A host is "short-lived" if it is configured
- * as ephemeral, as for autoscaling, and "lasting" otherwise. The row "a key was deleted" means that a shared mesh key
- * was deleted on this host, and the peer has not proven in time that it has one of the remaining keys.
+ * <p>Below, "forget" is the command {@code onlink forget}, and to "ask" is to send a liveness probe. {@code hold} is a
+ * setting. "Its Node" is the peer's Kubernetes Node object. The row "a key was deleted" means that a mesh key was
+ * deleted on this host, and the peer has not proven in time that it has one of the remaining keys.
  *
  * <pre>
  *         agent unheard            no answer            ten minutes          forget
@@ -63,15 +62,12 @@ public enum PeerState {
      */
     public sealed interface Reason permits Departure, Silence, Event {}
 
-    /**
-     * An event says why a peer's state changes: gossip hears the peer's agent, or this agent stops probing an
-     * unreachable peer whose routes were already removed.
-     */
+    /** An event says why a peer's state changes: gossip hears its agent, or this agent stops probing an absent peer. */
     enum Event implements Reason {
         HEARD,
         TIME_IS_UP,
         MUST_NOT_RETURN,
-        /** Another host now has the address or a subnet of an unreachable peer that was still being probed. */
+        /** Another host has taken the node IP or a subnet of an absent peer. */
         DISPLACED
     }
 }

@@ -13,17 +13,16 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The queue schedules liveness probes of peers whose agents no longer answer in gossip, in turns and at a limited rate.
- * The {@link MemberTable} has one queue for such peers that still have routes, and one for such peers whose routes were
- * removed. Times are nanoseconds of a monotonic clock.
+ * Schedules liveness probes, in turns and at a limited rate. The {@link MemberTable} has one queue for silent peers and
+ * one for absent peers. Times are nanoseconds of a monotonic clock.
  */
 final class QuestionQueue<P extends PeerRecord.Unheard> {
     /** At most this many hosts are probed per {@link #ROUND}. A probe opens about 17 sockets, which delays gossip. */
     static final int MAX_ASKED = 100;
 
     /**
-     * At most this many hosts are probed per {@link #ROUND} among the peers whose routes were removed. The same limit
-     * applies to unresponsive peers that still have routes, while no other host answers this host.
+     * At most this many absent peers are probed per {@link #ROUND}. The same limit applies to silent peers while this
+     * host is isolated.
      */
     static final int MAX_ASKED_ALONE = 3;
 
@@ -36,7 +35,7 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
      */
     private OptionalLong usedUntil = OptionalLong.empty();
 
-    /** This is true while some liveness probes are due, but are delayed by the rate limit. */
+    /** True while some liveness probes are due, but are delayed by the rate limit. */
     private boolean waiting;
 
     private final Set<P> peers = new LinkedHashSet<>();

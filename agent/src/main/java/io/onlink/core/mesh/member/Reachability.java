@@ -1,6 +1,6 @@
 package io.onlink.core.mesh.member;
 
-/** What came of asking a peer's host for a sign of life, on the underlay and through the tunnel at once. */
+/** The result of a liveness probe, which asks a peer's host on the underlay and through the tunnel at once. */
 public enum Reachability {
     /** The host answered through the tunnel: it is the peer's host, and it forwards. */
     TUNNEL,
@@ -11,18 +11,18 @@ public enum Reachability {
      */
     UNDERLAY,
 
-    /** No answer in the usual time, although this host heard another node. The question goes on, and another result follows. */
+    /** No answer came in the usual time, although this host heard another node. A final result follows. */
     LATE,
 
-    /** No answer, although this host heard another node in the meantime. */
+    /** The peer's host did not answer, although this host heard another node in the meantime. */
     NO_ANSWER,
 
-    /** No answer, and no sign of any other node either: this host may be isolated. */
+    /** The peer's host did not answer, and no other node was heard either: this host may be isolated. */
     NO_ANSWER_ALONE,
 
-    /** This host could not send the question, or may have missed the answer. It still hears other nodes. */
+    /** This host could not send the liveness probe, or may have missed the answer. It still hears other nodes. */
     UNKNOWN,
 
-    /** The question failed on this host, and there is no sign of any other node: this host may be isolated. */
+    /** The liveness probe failed on this host, and no other node was heard: this host may be isolated. */
     NOT_ASKED
 }

@@ -3,7 +3,7 @@ package io.onlink.core.mesh.member;
 import java.util.Optional;
 
 /**
- * The result of {@code onlink remove}.
+ * The record that {@code onlink remove} has taken a host out of the mesh.
  *
  * @param approval the authority's signature of the {@link #statement} in hexadecimal, or {@link KnownNode#NONE}
  */
@@ -14,20 +14,21 @@ public record Removal(KnownNode node, String approval) {
         }
     }
 
-    /** The opposite of {@link #toString}; throws {@link IllegalArgumentException}. */
+    /** Parses a line that {@link #toString} has written, or throws {@link IllegalArgumentException}. */
     public static Removal parse(String line) {
         int end = line.lastIndexOf(' ');
         return new Removal(KnownNode.parse(line.substring(0, Math.max(0, end))), line.substring(end + 1));
     }
 
-    /** What the authority signs. */
+    /** Returns the text that the authority signs to approve the removal of {@code node}. */
     public static String statement(KnownNode node) {
         return "remove " + node;
     }
 
     /**
-     * Whether a claim is that host's: it has its name and its key. The node IP stands in for a missing key. If the host had a grant, the
-     * name also needs a grant that names a new key.
+     * Returns whether this removal applies to {@code other}: it has the name and the node key of the removed host. If
+     * neither has a key, the node IPs are compared. If the removed host had a grant, the removal also applies to every
+     * host of that name whose grant names no node key.
      */
     public boolean covers(KnownNode other) {
         Optional<?> key = node.key();
@@ -37,12 +38,12 @@ public record Removal(KnownNode node, String approval) {
                         || (node.grant() != KnownNode.Granted.NO && other.grant() == KnownNode.Granted.ANY_KEY));
     }
 
-    /** Whether both cover the same claims. */
+    /** Returns whether both removals apply to the same hosts. */
     public boolean isSameAs(Removal other) {
         return covers(other.node) && node.key().equals(other.node.key()) && node.grant() == other.node.grant();
     }
 
-    /** One line of ASCII. */
+    /** Returns the removed node and the approval as one line of ASCII, which {@link #parse} reads. */
     @Override
     public String toString() {
         return node + " " + approval;

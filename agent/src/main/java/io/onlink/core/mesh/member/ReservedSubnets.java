@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * This snapshot lists the subnets that the {@link HostRegister} reserves for their last owners: hosts that are
- * unreachable, or that have rebooted and ask for their subnets again. A new host takes such a subnet only if no other
- * subnet is free.
+ * A snapshot of the subnets that the {@link HostRegister} reserves for their last owners: hosts that are gone, or that
+ * have rebooted and ask for their subnets again. A new host takes such a subnet only if no other subnet is free.
  */
 public record ReservedSubnets(List<Reserved> oldestFirst) {
     /** A reservation has one subnet, and the name and the last node IP of its host. */
@@ -40,7 +39,7 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
 
     /**
      * Returns a copy that also reserves the subnets of the peers that this host had before its reboot, because those
-     * peers may be rebooting too. No subnet is reserved for a peer that is configured as short-lived (ephemeral).
+     * peers may be rebooting too. No subnet is reserved for a short-lived peer.
      */
     public ReservedSubnets with(List<Advertisement> cachedPeers) {
         Set<Reserved> all = new LinkedHashSet<>(oldestFirst);
@@ -53,8 +52,8 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
 
     /**
      * Returns the subnets that are kept for their last owners, so that the host {@code chooser} can take its own subnet
-     * again and avoid those of other hosts. The result omits the subnets of another host with the same node IP, because
-     * {@code chooser} has replaced that host, unless {@code chooser} is configured as short-lived (ephemeral).
+     * again and avoid those of other hosts. If {@code chooser} is lasting, the result omits the subnets of another host
+     * with the same node IP, because {@code chooser} has replaced that host.
      */
     public List<Held> heldFor(Advertisement chooser) {
         List<Held> held = new ArrayList<>();

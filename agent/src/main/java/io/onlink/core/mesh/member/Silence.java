@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** What is known about the host of a {@link PeerState#SILENT} peer, which is why its routes stay. */
 public enum Silence implements PeerState.Reason {
-    /** No question has had a result yet. */
+    /** No liveness probe has had a result yet, or the last result was inconclusive. */
     ASKED,
     /** The host answers through the tunnel. */
     REACHABLE,
@@ -16,9 +16,9 @@ public enum Silence implements PeerState.Reason {
     UNTRIED;
 
     /**
-     * What follows from an answer; empty if nothing speaks for the routes any more.
+     * Returns why a peer's routes stay after this result of a liveness probe; empty if its host seems dead.
      *
-     * @param aloneIsEnough whether a missing answer counts although no other peer is heard
+     * @param aloneIsEnough whether a missing answer counts as death even though no other peer is heard
      */
     static Optional<Silence> after(Reachability answer, boolean aloneIsEnough) {
         return switch (answer) {

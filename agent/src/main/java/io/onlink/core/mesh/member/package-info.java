@@ -1,4 +1,7 @@
-/** Which peers keep their routes, and when a host counts as dead. {@link io.onlink.core.mesh.member.MemberTable} decides. Pure. */
+/**
+ * Decides which peers keep their routes ({@link io.onlink.core.mesh.member.MemberTable}), and which lost hosts are
+ * expected back ({@link io.onlink.core.mesh.member.HostRegister}). The code has no socket, file or thread.
+ */
 @NullMarked
 package io.onlink.core.mesh.member;
 
