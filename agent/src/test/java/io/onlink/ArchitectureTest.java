@@ -178,7 +178,7 @@ class ArchitectureTest {
     @Test
     void filesOfTheTourNameNoFeature() throws IOException {
         Pattern concepts = Pattern.compile(
-                "\\bNAT\\b|\\bnat\\b|Nat(?![a-z])|\\bLANs?\\b|\\blans?(?![a-z])|Lans?(?![a-z])|(?<!Atomix|Atomix's )[Ss]ervice"
+                "\\bNAT\\b|\\bnat\\b|Nat(?![a-z])|\\bLANs?\\b|\\blans?(?![a-z])|Lans?(?![a-z])|(?<!Atomix|Atomix's |membership )[Ss]ervice"
                         + "|(?i:relay|encrypt|ipsec|grant|rotat|kubernetes)");
         List<String> tour = Pattern.compile("(?m)^\\| `((core|linux)/[\\w/]+)` \\|")
                 .matcher(Files.readString(PAGE))

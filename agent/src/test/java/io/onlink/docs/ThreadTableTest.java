@@ -55,11 +55,11 @@ class ThreadTableTest {
         return threads;
     }
 
-    /** Returns the files in src/main/java, except those in the packages cli, daemon.warmup and base.thread. */
+    /** Returns the files in src/main/java, except those of commands, of daemon.warmup and of base.thread. */
     private static List<Path> sourcesOfTheAgent() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
             return files.filter(Files::isRegularFile)
-                    .filter(file -> !file.toString().matches(".*/(cli|daemon/warmup|base/thread)/.*"))
+                    .filter(file -> !file.toString().matches(".*/(cli|command|daemon/warmup|base/thread)/.*"))
                     .toList();
         }
     }

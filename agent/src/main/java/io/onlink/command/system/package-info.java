@@ -1,4 +1,4 @@
-/** What commands change on the host: files, the systemd service, firewalls and container runtimes. */
+/** Commands change the host through these classes: its files, its settings and the systemd service. */
 @NullMarked
 package io.onlink.command.system;
 

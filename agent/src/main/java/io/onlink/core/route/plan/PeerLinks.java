@@ -139,7 +139,7 @@ public final class PeerLinks {
         return found;
     }
 
-    /** Whether traffic to the peer's first subnet uses this WireGuard link now. */
+    /** Returns whether traffic to the peer uses this WireGuard link now. */
     public boolean isRouted(String link, Peer peer) {
         return installed(link, peer).filter(found -> !found.route.standby()).isPresent();
     }
