@@ -177,8 +177,11 @@ class ArchitectureTest {
     /** A reader of the tour must need no knowledge of a feature. */
     @Test
     void filesOfTheTourNameNoFeature() throws IOException {
-        Pattern concepts = Pattern.compile(
-                "\\bNAT\\b|\\bnat\\b|Nat(?![a-z])|\\bLANs?\\b|\\blans?(?![a-z])|Lans?(?![a-z])|(?<!Atomix|Atomix's |membership )[Ss]ervice"
+        Pattern concepts =
+                Pattern.compile("\\bNAT\\b|\\bnat\\b|Nat(?![a-z])|\\bLANs?\\b|\\blans?(?![a-z])|Lans?(?![a-z])"
+                        + "|(?<!Atomix|Atomix's |membership )[Ss]ervice"
+                        + ""
+                        + ""
                         + "|(?i:relay|encrypt|ipsec|grant|rotat|kubernetes)");
         List<String> tour = Pattern.compile("(?m)^\\| `((core|linux)/[\\w/]+)` \\|")
                 .matcher(Files.readString(PAGE))

@@ -42,7 +42,8 @@ final class CommandTable {
     /** The help lists the commands in this order. */
     private static final List<String> ORDER = List.of(
             ("keygen agent doctor init invite join status members ping explain monitoring network set reset forget"
-                            + " leave paths history services ip address config report unset drain token key remove authority"
+                            + " leave paths history services ip address config report unset drain token key"
+                            + " remove authority"
                             + " renumber rekey cleanup names bridge hide-links containers kubernetes")
                     .split(" "));
 

@@ -241,7 +241,9 @@ class LauncherIT {
         return process.exitValue() + ": " + output;
     }
 
-    /** Each command loads the list of features. Without the class archive, the JVM also loads classes to verify them. */
+    /**
+     * Each command loads the list of features. Without the class archive, the JVM also loads classes to verify them.
+     */
     @Test
     void aCommandLoadsNoClassOfTheAgent() throws Exception {
         Path loaded = directory.resolve("loaded");

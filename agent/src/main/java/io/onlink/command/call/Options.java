@@ -44,13 +44,15 @@ public final class Options {
     public static final Option ADDRESS = required(
             "",
             "ADDRESS",
-            "An IPv4 or IPv6 address, or the name of a host, workload or service. With --from, a port follows: ADDRESS:5432, ADDRESS:udp/53 or ADDRESS:icmp.");
+            "An IPv4 or IPv6 address, or the name of a host, workload or service. With --from, a port follows:"
+                    + " ADDRESS:5432, ADDRESS:udp/53 or ADDRESS:icmp.");
     public static final Option FROM = optional("--from", "NAME", "The host or the address that opens the connection.");
 
     public static final Option GRANTS = optional(
             "--grants",
             "",
-            "Create an authority, so that each host can use only its own name and subnets. A new mesh also gets encrypt: require. On the authority's host, it renews that host's grant.");
+            "Create an authority, so that each host can use only its own name and subnets. A new mesh also gets"
+                    + " encrypt: require. On the authority's host, it renews that host's grant.");
     public static final Option INVITED =
             optional("", "NAME", "The name of the host. In the forced command of an SSH key, a group such as 'web-*'.");
     public static final Option INVITED_AT =
@@ -103,7 +105,8 @@ public final class Options {
     public static final Option ASSIGNMENTS = optional(
             "",
             "KEY=VALUE...",
-            "The settings, also as --KEY=VALUE. Commas separate the values of a list. KEY+=VALUE adds to a list, and KEY-=VALUE removes from it.");
+            "The settings, also as --KEY=VALUE. Commas separate the values of a list. KEY+=VALUE adds to a list,"
+                    + " and KEY-=VALUE removes from it.");
     public static final Option KEY = optional("", "KEY", "A setting. Only its value is printed.");
     public static final Option KEYS = required("", "KEY...", "The settings.");
     public static final Option DRY_RUN =

@@ -29,11 +29,13 @@ import java.util.function.Supplier;
  * Commands ask the running agent through this client. Only this class and the clients of the features, whose names end
  * with {@code Client}, know the agent's pages.
  *
- * <p>The agent faces the network and runs in a sandbox, but most commands run as root. So this class does not trust an answer. It
- * returns either parsed values, or a {@link Printout} that is only for the user to read. docs/internals/trust.md lists the checks.
+ * <p>The agent faces the network and runs in a sandbox, but most commands run as root. So this class does not trust an
+ * answer. It returns either parsed values, or a {@link Printout} that is only for the user to read.
+ * docs/internals/trust.md lists the checks.
  *
- * <p>A method that declares {@link ExitException} throws it if the agent is missing, refuses, or gives an invalid answer. The other
- * methods return an empty result then. An upgrade replaces the commands before the agent, so a page may be missing.
+ * <p>A method that declares {@link ExitException} throws it if the agent is missing, refuses, or gives an invalid
+ * answer. The other methods return an empty result then. An upgrade replaces the commands before the agent, so a page
+ * may be missing.
  */
 public final class AgentClient {
     // Status codes of RFC 9110 section 15.

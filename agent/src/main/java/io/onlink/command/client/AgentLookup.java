@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the agent that a command is meant for. If none runs, the client's error says why, as far as this host's files show it. */
+/**
+ * Finds the agent that a command is meant for. If none runs, the client's error says why, as far as this host's files
+ * show it.
+ */
 public final class AgentLookup {
     private AgentLookup() {}
 

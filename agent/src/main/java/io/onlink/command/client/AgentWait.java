@@ -142,7 +142,8 @@ public final class AgentWait {
                         + (one.fix().isEmpty() ? "" : "\nfix       " + one.fix()))
                 .collect(Collectors.joining("\n"));
         if (last.stage() == Stage.ALONE) {
-            return ("problem   no other host has joined; the seeds of the invitation may be this host itself\nfix       compare 'seed' and 'node-ip' in 'onlink config' on both hosts\n"
+            return ("problem   no other host has joined; the seeds of the invitation may be this host itself\nfix"
+                            + "       compare 'seed' and 'node-ip' in 'onlink config' on both hosts\n"
                             + causes)
                     .strip();
         }

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
  * Sends HTTP/1.1 requests (RFC 9112) to the agent's control socket, one per connection. Commands use it through {@link
  * AgentClient}. It exists because Java's HTTP client has no unix sockets, and Netty takes too long to load.
  *
- * <p>The agent owns the socket and writes the answers. So this class limits their size and time, and replaces the characters that
- * could control the user's terminal.
+ * <p>The agent owns the socket and writes the answers. So this class limits their size and time, and replaces the
+ * characters that could control the user's terminal.
  */
 public final class ControlClient {
     /** The limit for a complete answer. It must cover {@code leave}, which notifies the peers before it answers. */

@@ -8,7 +8,8 @@ import java.util.function.Predicate;
 public final class Compose {
     /** The advice for the user if this host has no Compose program. */
     public static final String MISSING =
-            "install Docker or Podman, and docker-compose (on Debian: apt install podman docker-compose), and run this command again";
+            "install Docker or Podman, and docker-compose (on Debian: apt install podman docker-compose), and run"
+                    + " this command again";
 
     private Compose() {}
 

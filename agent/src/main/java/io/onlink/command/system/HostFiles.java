@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the host's small text files for a command, mostly in {@code /etc}. Writes are atomic, and each error names its
- * file.
+ * Reads and writes the host's small text files for a command, mostly in {@code /etc}. Writes are atomic, and each error
+ * names its file.
  */
 public final class HostFiles {
     private static final int MAX_BYTES = 64 * 1024;

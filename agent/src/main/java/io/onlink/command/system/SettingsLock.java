@@ -33,7 +33,8 @@ public final class SettingsLock implements AutoCloseable {
     /**
      * Takes the lock of this settings file.
      *
-     * @throws ExitException if another command keeps the lock for longer than {@code patience}, or if the lock cannot be written
+     * @throws ExitException if another command keeps the lock for longer than {@code patience}, or if the lock cannot
+     * be written
      */
     public static SettingsLock take(Path file, Duration patience, PrintStream err) throws ExitException {
         Path path = file.resolveSibling(".onlink.lock");

@@ -40,7 +40,8 @@ public record AccessPage(Config config, NodeStatus status) {
         Matcher parts = QUESTION.matcher(question);
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "give a sender and an address with a port, such as 10.50.1.2:5432, 10.50.1.2:udp/53 or [fd42::2]:icmp");
+                    "give a sender and an address with a port, such as 10.50.1.2:5432, 10.50.1.2:udp/53 or"
+                            + " [fd42::2]:icmp");
         }
         Ports port = Ports.parse(parts.group(3).matches("[0-9]+") ? "tcp/" + parts.group(3) : parts.group(3));
         if (port.equals(Ports.ALL) || port.first() != port.last()) {

@@ -20,8 +20,8 @@ public final class AccessGap implements Subsystem {
 
     private static final Problem NOTE = Code.ACCESS
             .note("the access rules of the last run were missing when this agent started")
-            .advise(
-                    "if the host has booted, see 'Rules at boot' in docs/access.md; also look for a firewall that runs 'nft flush ruleset'");
+            .advise("if the host has booted, see 'Rules at boot' in docs/access.md; also look for a firewall that"
+                    + " runs 'nft flush ruleset'");
 
     private AccessGap() {}
 

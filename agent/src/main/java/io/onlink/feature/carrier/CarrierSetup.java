@@ -40,7 +40,8 @@ public record CarrierSetup(Config config, Kernel kernel, LinuxKernel linux) {
                 Selection.usesModule(config, Device.WIREGUARD) && (guarded || wireGuardAlways) && linux.hasWireGuard();
         if (wireGuardAlways && !wireGuard) {
             throw ExitException.unavailable(
-                    "wireguard: always needs the kernel module wireguard, which Linux has since 5.6; run 'modprobe wireguard'");
+                    "wireguard: always needs the kernel module wireguard, which Linux has since 5.6; run"
+                            + " 'modprobe wireguard'");
         }
         Carriers carriers = Selection.of(new LocalHost(
                 config,
@@ -53,7 +54,8 @@ public record CarrierSetup(Config config, Kernel kernel, LinuxKernel linux) {
         }
         if (!carriers.list().stream().allMatch(SharedIpip.class::isInstance)) {
             throw ExitException.config(
-                    "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and links: per-peer need guard: nftables, or guard: off and your own firewall");
+                    "guard: tc checks plain IPIP only; IPv6 subnets, direct, udp: always, wireguard: always and"
+                            + " links: per-peer need guard: nftables, or guard: off and your own firewall");
         }
         // The guard uses tc, which can check only plain IPIP. So an earlier run's links of other types are deleted.
         for (Failure failure : kernel.apply(DevicePlan.deleteAll(kernel.dump()))) {

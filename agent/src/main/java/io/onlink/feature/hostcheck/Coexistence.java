@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds what an agent would break on a host that uses the same links or addresses for something else. Changes nothing. */
+/**
+ * Finds what an agent would break on a host that uses the same links or addresses for something else. Changes nothing.
+ */
 public final class Coexistence {
     private Coexistence() {}
 
@@ -82,7 +84,8 @@ public final class Coexistence {
                 : "--guard off --tunnel mesh0 and filter IP protocol 4 with your own firewall";
         return Optional.of(
                 harm + ". To take over a running IPIP mesh, give --guard off" + (required ? " --encrypt off" : "")
-                        + ", its --overlay-cidr and this host's --subnet; see docs/takeover.md. To run beside that program, give "
+                        + ", its --overlay-cidr and this host's --subnet; see docs/takeover.md. To run beside"
+                        + " that program, give "
                         + beside);
     }
 
@@ -131,7 +134,8 @@ public final class Coexistence {
                                         config.bridgedSubnets().stream().anyMatch(network::overlaps))
                                 .map(network -> "subnet: " + link.name() + " has the network " + network
                                         + ", so the bridge " + bridge
-                                        + " must not get an address there; to offer that network to the mesh, give --lan "
+                                        + " must not get an address there; to offer that network to the mesh,"
+                                        + " give --lan "
                                         + network + " in place of --subnet, or else --bridge none")))
                 .findFirst();
     }

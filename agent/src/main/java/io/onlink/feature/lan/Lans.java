@@ -23,8 +23,8 @@ import java.util.function.UnaryOperator;
 /**
  * Chooses the gateway of each LAN, and the routes to it.
  *
- * <p>Of the nodes that offer a LAN, the one with the oldest claim is its gateway, so all hosts choose the same. The routes leave
- * out node IPs and seeds in the LAN: tunnel packets and gossip need the underlay.
+ * <p>Of the nodes that offer a LAN, the one with the oldest claim is its gateway, so all hosts choose the same. The
+ * routes leave out node IPs and seeds in the LAN: tunnel packets and gossip need the underlay.
  */
 public final class Lans {
     private final LocalConstraints here;

@@ -19,7 +19,8 @@ import java.util.Optional;
  *
  * @param taken whether another host has the new host's placeholder
  * @param usesWireGuard whether the member has its WireGuard port open
- * @param neighbours private addresses of hosts behind shared NAT, at most {@value #MAX_NEIGHBOURS}. One may be on the new host's LAN
+ * @param neighbours private addresses of hosts behind shared NAT, at most {@value #MAX_NEIGHBOURS}. One may be on the
+ * new host's LAN
  * @param obstacle a text for the user that says why no host behind shared NAT can join; empty if one can
  */
 public record NatAdvice(boolean taken, boolean usesWireGuard, List<Contact> neighbours, String obstacle) {

@@ -121,7 +121,8 @@ public final class NatHosts implements Subsystem {
                 .map(host -> host.name() + " (" + host.run().version() + ")")
                 .toList();
         if (!old.isEmpty()) {
-            return "these members are too old, and would not reach it or would send its packets unencrypted to their default route: "
+            return "these members are too old, and would not reach it or would send its packets unencrypted to"
+                    + " their default route: "
                     + Problem.some(old) + ". Upgrade them";
         }
         Set<Feature> needed = Set.of(Feature.KNOWS_SHARED_NAT, Feature.WIREGUARD, Feature.RELAYS);
@@ -129,7 +130,8 @@ public final class NatHosts implements Subsystem {
                         .anyMatch(host ->
                                 host.publicIp().isPublic() && host.features().containsAll(needed))
                 ? ""
-                : "no public member has WireGuard and relays on. One needs the module wireguard, a relay-limit above 0, and 'onlink set wireguard=auto relay=auto'";
+                : "no public member has WireGuard and relays on. One needs the module wireguard, a relay-limit"
+                        + " above 0, and 'onlink set wireguard=auto relay=auto'";
     }
 
     /**
@@ -145,11 +147,11 @@ public final class NatHosts implements Subsystem {
             return Optional.empty();
         }
         return Optional.of(Code.TOO_OLD_FOR_NAT
-                .error(
-                        host.name() + " runs Onlink " + host.run().version()
-                                + (safe
-                                        ? " without relays, and does not reach hosts behind shared NAT"
-                                        : ", which can send packets for hosts behind shared NAT unencrypted to its default route"))
+                .error(host.name() + " runs Onlink " + host.run().version()
+                        + (safe
+                                ? " without relays, and does not reach hosts behind shared NAT"
+                                : ", which can send packets for hosts behind shared NAT unencrypted to"
+                                        + " its default route"))
                 .about(host.name())
                 .advise("upgrade " + host.name()));
     }

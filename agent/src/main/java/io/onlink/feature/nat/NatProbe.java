@@ -41,8 +41,8 @@ import java.util.function.BooleanSupplier;
  * by TCP (1) | address (4) | port (2) | length of the name (1) | name of the member's private network | zeros
  * </pre>
  *
- * <p>The question is a frame of the type {@code WHERE}. {@code onlink join} may put its placeholder (4 bytes) into it. A member that
- * advertises {@code KNOWS_SHARED_NAT} then also answers with a {@link NatAdvice}.
+ * <p>The question is a frame of the type {@code WHERE}. {@code onlink join} may put its placeholder (4 bytes) into it.
+ * A member that advertises {@code KNOWS_SHARED_NAT} then also answers with a {@link NatAdvice}.
  */
 public final class NatProbe {
     static final int ROUNDS = 6;

@@ -108,8 +108,8 @@ public final class PublicAddress implements Subsystem {
         if (!finding.reached()) {
             return Code.PUBLIC_IP
                     .error(text + ", but cannot connect to port " + config.gossipPort() + " there")
-                    .advise(
-                            "if that address is this host's alone (1:1 NAT), open the port, UDP and TCP; otherwise run 'onlink reset', and join again");
+                    .advise("if that address is this host's alone (1:1 NAT), open the port, UDP and TCP;"
+                            + " otherwise run 'onlink reset', and join again");
         }
         String advice = grant.isEmpty()
                 ? "run " + Problem.invite(address) + " on a member"

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of {@code onlink key}, {@code remove} and {@code forget}. A POST starts a job and returns its id; the command then fetches its
- * {@link Transcript}. A job goes on if the command ends. No page shows a key.
+ * The pages of {@code onlink key}, {@code remove} and {@code forget}. A POST starts a job and returns its id; the
+ * command then fetches its {@link Transcript}. A job goes on if the command ends. No page shows a key.
  */
 public final class KeysApi {
     private static final int MAX_JOBS = 16;
@@ -79,8 +79,9 @@ public final class KeysApi {
      * describe/NAME/SIGNED           remove/NAME/THEN/APPROVAL
      * </pre>
      *
-     * <p>ID names the first job. SIGNED says that the command has the authority's key, and APPROVAL is its signature. Both are {@code -} without an authority.
-     * The job {@code revoke} takes the words of a signed {@link Removal}, and needs no first job.
+     * <p>ID names the first job. SIGNED says that the command has the authority's key, and APPROVAL is its signature.
+     * Both are {@code -} without an authority. The job {@code revoke} takes the words of a signed {@link Removal}, and
+     * needs no first job.
      */
     private @Nullable BiConsumer<Coordinator, Transcript> command(String request) {
         String[] words = request.split("/", -1);

@@ -71,7 +71,8 @@ public final class ServicesPage {
         return all.isEmpty()
                 ? Response.text(
                         200,
-                        "no host offers a service; on a host with 'dns: true', give a container in the network onlink the label onlink.service=NAME")
+                        "no host offers a service; on a host with 'dns: true', give a container in the network"
+                                + " onlink the label onlink.service=NAME")
                 : Response.lines(
                         200,
                         PageText.table(Stream.concat(Stream.of(List.of("SERVICE", "HOST", "ADDRESSES", "STATE")), rows)

@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The payload of {@code FrameType.SUBNET_ACK}: the address of a subnet (4 or 16 bytes), and its prefix length (1 byte). */
+/**
+ * The payload of {@code FrameType.SUBNET_ACK}: the address of a subnet (4 or 16 bytes), and its prefix length (1 byte).
+ */
 public final class SubnetAckCodec {
     private SubnetAckCodec() {}
 

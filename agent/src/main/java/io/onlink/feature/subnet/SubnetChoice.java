@@ -24,20 +24,23 @@ import java.util.Set;
 /**
  * How a node with {@code subnet: auto} gets its subnet.
  *
- * <p>The node tells all others which subnet it wants. It has the subnet when every live member has {@link SubnetAcks acknowledged}
- * it, or else after {@link #SETTLE} without an objection. It wants only what no node claims, wants or still routes. Two nodes that
- * begin at the same time can want the same subnet: the one with the lower name keeps it, and the other one chooses again.
+ * <p>The node tells all others which subnet it wants. It has the subnet when every live member has {@link SubnetAcks
+ * acknowledged} it, or else after {@link #SETTLE} without an objection. It wants only what no node claims, wants or
+ * still routes. Two nodes that begin at the same time can want the same subnet: the one with the lower name keeps it,
+ * and the other one chooses again.
  *
- * <p>The node avoids the subnets that are reserved for other hosts. If no other subnet is free, it takes the one with the oldest
- * reservation. The subnet in its own state file counts as free, because a member that was off may have an outdated reservation.
+ * <p>The node avoids the subnets that are reserved for other hosts. If no other subnet is free, it takes the one with
+ * the oldest reservation. The subnet in its own state file counts as free, because a member that was off may have an
+ * outdated reservation.
  *
  * <p>Times are arguments, in nanoseconds of a monotonic clock.
  *
- * <p>A member objects if it still routes the subnet to a silent host, or if it remembers another subnet that the node had before. The
- * node needs its timer in these cases: an acknowledgement is lost; a member has no direct path, or runs 0.3.0 or older; the node has
- * more than {@link SubnetAcks#MAX_PEERS} peers, cannot have its former subnet, or was paused; no member has a subnet yet, or the only
- * seed has just restarted or lost its state. In the last two cases, other members may still be looking for these hosts. If all known
- * hosts have acknowledged, the timer begins when the last of them appeared.
+ * <p>A member objects if it still routes the subnet to a silent host, or if it remembers another subnet that the node
+ * had before. The node needs its timer in these cases: an acknowledgement is lost; a member has no direct path, or runs
+ * 0.3.0 or older; the node has more than {@link SubnetAcks#MAX_PEERS} peers, cannot have its former subnet, or was
+ * paused; no member has a subnet yet, or the only seed has just restarted or lost its state. In the last two cases,
+ * other members may still be looking for these hosts. If all known hosts have acknowledged, the timer begins when the
+ * last of them appeared.
  */
 public final class SubnetChoice {
     /** How long a node waits for objections. Gossip reaches all nodes and brings back an answer many times faster. */

@@ -44,7 +44,9 @@ class RequestsTest {
         return new Requests((to, type, payload, attempt) -> replies.add(payload), pages);
     }
 
-    /** An agent whose requests get the reply that the function makes of the receiver and the empty reply; null for none. */
+    /**
+     * An agent whose requests get the reply that the function makes of the receiver and the empty reply; null for none.
+     */
     private Requests asker(BiFunction<Long, Reply.Builder, Reply.Builder> network) {
         asker = new Requests(
                 (to, type, payload, attempt) -> {

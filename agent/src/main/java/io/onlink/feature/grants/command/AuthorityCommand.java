@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** {@code onlink authority}: creates the authority's key and signs grants by hand. It needs no agent, so the key can stay off the hosts. */
+/**
+ * {@code onlink authority}: creates the authority's key and signs grants by hand. It needs no agent, so the key can
+ * stay off the hosts.
+ */
 public final class AuthorityCommand {
     private AuthorityCommand() {}
 

@@ -32,8 +32,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The directory of an authority: its key pair, and the list of what it has granted. Grants never expire, so only that list knows which
- * names and subnets are taken by hosts that are off or have not joined yet. A copy of the directory lets any member invite.
+ * The directory of an authority: its key pair, and the list of what it has granted. Grants never expire, so only that
+ * list knows which names and subnets are taken by hosts that are off or have not joined yet. A copy of the directory
+ * lets any member invite.
  */
 public record AuthorityDirectory(Path path) {
     public static final String PRIVATE_KEY = "authority.key";

@@ -23,7 +23,8 @@ public final class GrantCommands {
                     AuthorityCommand::sign,
                     """
                     Print a grant for one node, signed with the key in DIR.
-                    $ onlink authority sign /srv/mesh --name b --node-ip 172.16.0.7 --subnet 10.42.2.0/24 --node-key FINGERPRINT > b.grant"""),
+                    $ onlink authority sign /srv/mesh --name b --node-ip 172.16.0.7 --subnet 10.42.2.0/24 \
+                    --node-key FINGERPRINT > b.grant"""),
             new Command("show", "Commands", List.of(Options.GRANT, Options.VERIFIER), AuthorityCommand::show, """
                     Verify a grant and print its contents.
                     $ onlink authority show b.grant --authority /srv/mesh/authority.pub"""));
@@ -41,7 +42,8 @@ public final class GrantCommands {
                     """
                         Print the node IP that this host has or would choose: its address outside the mesh.
                         'onlink ip' prints its address inside the mesh.
-                        With --json, it also prints its name, its public address and its public node key. A grant needs these.
+                        With --json, it also prints its name, its public address and its public node key. A grant \
+                        needs these.
                         $ onlink address"""));
 
     private GrantCommands() {}

@@ -23,7 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Gives this host its grant: from its own authority for {@code onlink init --grants}, or from a renewal for {@code onlink join}. */
+/**
+ * Gives this host its grant: from its own authority for {@code onlink init --grants}, or from a renewal for {@code
+ * onlink join}.
+ */
 public record OwnGrant(HostSettings settings, PrintStream out) {
     /** Founds a mesh with grants: creates the authority, this host's node key and grant, and their settings. */
     public void found(AuthorityDirectory authority, Config config) throws ExitException {

@@ -38,7 +38,8 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
     private static final String KEEP_CONNECTIONS = """
             connections() {
               for restore in iptables-restore ip6tables-restore; do
-                { echo '*filter'; printf -- "$1 %s -m conntrack --ctstate RELATED,ESTABLISHED -m comment --comment onlink -j ACCEPT\\n" INPUT FORWARD OUTPUT; echo COMMIT; } |
+                { echo '*filter'; printf -- "$1 %s -m conntrack --ctstate RELATED,ESTABLISHED -m comment --comment \
+            onlink -j ACCEPT\\n" INPUT FORWARD OUTPUT; echo COMMIT; } |
                   $restore --noflush 2>/dev/null || true
               done
             }
@@ -147,7 +148,8 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
         String files = rules(Family.IPV4) + " " + rules(Family.IPV6);
         Undo.note(
                 "ufw",
-                "if command -v ufw >/dev/null; then\n  ufw delete allow Onlink\n  ufw delete allow out Onlink\nfi\nrm -f "
+                "if command -v ufw >/dev/null; then\n  ufw delete allow Onlink\n  ufw delete allow out"
+                        + " Onlink\nfi\nrm -f "
                         + PROFILE + "\n" + REMOVE_BLOCK + files
                         + " 2>/dev/null\n! command -v ufw >/dev/null || ufw reload");
         HostFiles.update(PROFILE, profile(needed));

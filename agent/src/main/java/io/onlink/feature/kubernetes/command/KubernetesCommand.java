@@ -15,7 +15,8 @@ public final class KubernetesCommand {
     public static final List<Command> COMMANDS =
             List.of(new Command("kubernetes", Command.FOR_UNITS, List.of(), KubernetesCommand::kubernetes, """
                         Prepare the agent's start in a Kubernetes pod. The manifests run it.
-                        Creates the mesh key of a new cluster, and writes subnet and pod network to kubernetes.yaml in the state directory. \
+                        Creates the mesh key of a new cluster, and writes subnet and pod network to kubernetes.yaml \
+                        in the state directory. \
                         Reads the agent's settings from the environment.
                         $ onlink kubernetes"""));
 

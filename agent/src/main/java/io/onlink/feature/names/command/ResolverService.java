@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Starts, reloads and stops the unit that runs dnsmasq, and writes its files. The agent's sandbox allows none of this, so
- * commands do it as root.
+ * Starts, reloads and stops the unit that runs dnsmasq, and writes its files. The agent's sandbox allows none of this,
+ * so commands do it as root.
  */
 public final class ResolverService {
     private static final String UNIT = "onlink-dns.service";
@@ -79,7 +79,9 @@ public final class ResolverService {
                 && Programs.run("systemctl", "-q", "is-active", UNIT).succeeded();
     }
 
-    /** Writes the files, and lets dnsmasq read them. Only new settings restart it. An interrupted call can be repeated. */
+    /**
+     * Writes the files, and lets dnsmasq read them. Only new settings restart it. An interrupted call can be repeated.
+     */
     public static void apply(ResolverFiles files, PrintStream err) throws ExitException {
         if (files.equals(ResolverFiles.NONE)) {
             remove();

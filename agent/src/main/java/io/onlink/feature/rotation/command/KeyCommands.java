@@ -103,7 +103,8 @@ public final class KeyCommands {
                 throw new ExitException(
                         1,
                         name
-                                + " still has the mesh key; to change it, run the command again and confirm, or add --yes");
+                                + " still has the mesh key; to change it, run the command again and confirm,"
+                                + " or add --yes");
             }
             commands.carryOut(removal);
         }

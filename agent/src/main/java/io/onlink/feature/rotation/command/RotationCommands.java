@@ -31,7 +31,8 @@ public final class RotationCommands {
                     $ onlink key rotate"""),
             new Command("save", "Commands", ALL, KeyCommands::save, """
                     Write the present mesh key to the key file.
-                    After a rotation the key is only in the state directory. Run this before you copy or back up the key file.
+                    After a rotation the key is only in the state directory. Run this before you copy or back up \
+                    the key file.
                     $ onlink key save"""));
 
     public static final List<Command> COMMANDS = List.of(

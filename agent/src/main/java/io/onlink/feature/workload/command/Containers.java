@@ -20,11 +20,15 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Asks Docker and Podman which running containers depend on Onlink. Commands name them before they take the network or the name server away. */
+/**
+ * Asks Docker and Podman which running containers depend on Onlink. Commands name them before they take the network or
+ * the name server away.
+ */
 public final class Containers {
     private static final Path DOCKER_SETTINGS = Path.of("/etc/docker/daemon.json");
     private static final String FORMAT =
-            "container {{.Name}} {{.State.Pid}} {{with index .NetworkSettings.Networks \"onlink\"}}{{or .Gateway .IPv6Gateway}}{{end}} {{json .HostConfig}}";
+            "container {{.Name}} {{.State.Pid}} {{with index .NetworkSettings.Networks \"onlink\"}}{{or .Gateway"
+                    + " .IPv6Gateway}}{{end}} {{json .HostConfig}}";
 
     /** A running container. {@code gateway} is its gateway in the network onlink, or "" if it is not attached. */
     private record Running(String name, String pid, String gateway, boolean usesResolver) {}
@@ -126,9 +130,9 @@ public final class Containers {
                                 .matches("default via (?!" + Pattern.quote(one.gateway + " ") + ").*"))
                 .findFirst()
                 .map(names -> Code.WORKLOAD
-                        .note(
-                                "rp_filter is strict, so other hosts cannot reach containers whose default route is in another network: "
-                                        + names)
+                        .note("rp_filter is strict, so other hosts cannot reach containers whose default route"
+                                + " is in another network: "
+                                + names)
                         .run(
                                 "restart them after this command, and keep its value in /etc/sysctl.d",
                                 "sysctl -w net.ipv4.conf.all.rp_filter=2"));

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The network {@code onlink} in this host's Docker. Docker cannot change a network, so an update deletes it and creates it again. */
+/**
+ * The network {@code onlink} in this host's Docker. Docker cannot change a network, so an update deletes it and creates
+ * it again.
+ */
 final class DockerNetwork {
     static final Path SOCKET = Path.of("/run/docker.sock");
 

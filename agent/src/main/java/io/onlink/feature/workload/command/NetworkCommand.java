@@ -21,7 +21,8 @@ public final class NetworkCommand {
     public static final Option RUNTIME = Option.required(
             "",
             "RUNTIME",
-            "docker, podman or cni. docker-27 is another name of docker. Without it, --apply takes Docker if that runs, or else Podman.");
+            "docker, podman or cni. docker-27 is another name of docker. Without it, --apply takes Docker if that"
+                    + " runs, or else Podman.");
     public static final Option APPLY =
             Option.optional("--apply", "", "Create or update the network instead of printing how.");
 

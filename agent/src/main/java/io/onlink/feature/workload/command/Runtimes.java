@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the container runtime of this host, and gives it the network {@code onlink}. Access to a runtime is as good as root, so
- * commands do this, and never the agent.
+ * Finds the container runtime of this host, and gives it the network {@code onlink}. Access to a runtime is as good as
+ * root, so commands do this, and never the agent.
  */
 public final class Runtimes {
     private Runtimes() {}
@@ -81,8 +81,8 @@ public final class Runtimes {
                 && DockerNetwork.inspect("{{index .Labels \"" + Network.RANGE_LABEL + "\"}}")
                         .equals(Optional.of(""));
         return Optional.of(Code.DNS
-                        .note(
-                                "Docker can give a container the address of a guest, once the lower half of the subnet is full")
+                        .note("Docker can give a container the address of a guest, once the lower half of the"
+                                + " subnet is full")
                         .run("remove the containers, and run", "onlink network docker --apply"))
                 .filter(any -> whole);
     }
