@@ -141,7 +141,7 @@ class ArchitectureTest {
                 .check(MAIN);
     }
 
-    /** The commands of all features form a layer above the agent's code, so each of the two has an order of its own. */
+    /** The commands of a feature may use any other feature, so only the previous test applies to them. */
     @Test
     void foldersHaveNoCycles() {
         slices().matching("io.onlink.(*).(*)..")
@@ -172,6 +172,9 @@ class ArchitectureTest {
                         .map(ArchitectureTest::fileOf)
                         .distinct())
                 .containsExactlyInAnyOrder("CdsWarmup", "Extension", "Main");
+ assertThat(MAIN.stream().filter(EXTENSION).flatMap(type -> type.getAccessesFromSelf().stream())
+   .filter(access -> COMMAND_CODE.test(access.getTargetOwner())).map(access -> access.getOrigin().getName()))
+   .containsOnly("commands", "lookUp");
     }
 
     /** A reader of the tour must need no knowledge of a feature. */
@@ -518,7 +521,7 @@ class ArchitectureTest {
                         "Ufw")
                 .doesNotContainAnyElementsOf(
                         users(target -> target.getFullName().startsWith("io.onlink.command.client.")
-                                        || CLIENTS.contains(fileOf(target.getOwner())))
+                                        || CLIENTS.contains(fileOf(target.getOwner())) || fileOf(target.getOwner()).matches("KeyJob|ServiceFacts"))
                                 .toList());
         assertThat(users(target -> target.getFullName().matches("java\\.lang\\.(ProcessBuilder\\.|Runtime\\.exec).*")))
                 .containsExactly("Programs");

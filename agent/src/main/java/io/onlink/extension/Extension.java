@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * the features in the order of that list. So a feature can {@linkplain Subsystems#get get} the parts of earlier ones.
  *
  * <p>Each command loads all extensions, to find their commands. So an extension must not create the agent's objects in
- * its constructor or in a static field. One instance serves all runs of the agent in a process.
+ * its constructor or in a static field. The instance that adds the parts serves all runs in a process.
  */
 public interface Extension {
     /** Returns the feature's commands. Their code is in the feature's subfolder {@code command}, and runs as root. */
@@ -37,7 +37,7 @@ public interface Extension {
     /** Removes what the feature has left in the kernel, for {@code onlink cleanup}, and prints what it has removed. */
     default void cleanUp() throws KernelException {}
 
-    /** Returns the feature's HTTP pages. The agent serves them before it has added the feature's subsystems. */
+    /** Returns the feature's HTTP pages. They find their state in {@code parts}, which may not have it yet. */
     default List<Endpoint> pages(Config config, Subsystems parts, Supplier<NodeStatus> status) {
         return List.of();
     }

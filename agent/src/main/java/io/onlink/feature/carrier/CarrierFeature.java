@@ -16,15 +16,21 @@ public final class CarrierFeature implements Extension {
     public void prepare(AgentParts agent, HostParts host) throws ExitException, KernelException {
         boolean guarded = agent.subsystems().get(PacketGuard.class).coversCarriers();
         CarrierSetup setup = new CarrierSetup(agent.config(), host.kernel(), host.linux());
-        Carriers carriers = agent.subsystems()
+        agent.subsystems()
                 .provide(setup.carriers(
                         host.links(),
                         guarded,
                         host.nodeKey().wireGuard(),
                         host.linux().neighbours()));
-        agent.add(new CarrierReport(carriers, System::nanoTime, agent.history()));
+        
         if (setup.waitsForUdp(guarded)) {
             agent.add(new UdpModule(LinuxKernel::hasUdpPortsNow, agent.restart()));
         }
     }
+
+/** The status lists these notes after those of the encryption and the relay. */
+ @Override
+ public void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {
+   agent.subsystems().find(Carriers.class).ifPresent(carriers -> agent.add(new CarrierReport(carriers, System::nanoTime, agent.history())));
+ }
 }

@@ -2,7 +2,7 @@
  * {@code onlink cleanup}, and the notes that it needs.
  *
  * <p>Routes, nexthop objects and addresses carry our mark (protocol {@value io.onlink.linux.model.Route#PROTOCOL}). For
- * everything else, {@link io.onlink.host.restore.RecordingKernel} writes notes to disk when it changes something. Notes
+ * everything else, {@code RecordingKernel} writes notes to disk when it changes something. Notes
  * from before a reboot or from another network namespace are ignored.
  */
 @NullMarked

@@ -19,7 +19,6 @@ import io.onlink.core.gossip.wire.MalformedGossipException;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
