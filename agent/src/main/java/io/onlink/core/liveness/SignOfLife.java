@@ -39,21 +39,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SignOfLife implements Suspects {
 
-    /** A host that takes longer than this to answer counts as slow for {@link #SLOW_NANOS}, and gets more time. */
+    /** A host that answers a liveness probe later than this is slow. For a minute, its probes may wait longer. */
     private static final int SLOW_MILLIS = LATE_MILLIS / 2;
 
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** The maximum number of slow hosts remembered. The oldest is forgotten first. */
+    /** The answer times of at most this many hosts that were slow in a liveness probe are kept, the newest ones. */
     static final int MAX_SLOW = 1024;
 
-    /** How long the result "no answer" stays usable if a question has ended before {@link #ask} needs it. */
+    /** A liveness probe of a suspect that got no answer stays valid this long, in case gossip declares it dead. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** If two steps of a question are further apart than this, the process was paused, and the question fails. */
+    /** A gap this long between a liveness probe's timer ticks means the process was paused. The probe then fails. */
     private static final long FROZEN_NANOS = TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS);
 
-    /** The maximum number of questions that are begun early, while gossip only suspects their peers. */
+    /** At most this many liveness probes are started in advance, for peers that gossip only suspects so far. */
     static final int MAX_EARLY = 64;
 
     private record Slow(long at, long millis) {}
@@ -73,7 +73,7 @@ public final class SignOfLife implements Suspects {
     }
 
     /**
-     * Starts a liveness probe of the peer's host, or takes over a probe that has begun. Any thread may call this.
+     * Starts a liveness probe of the peer's host, or reuses one that has already begun. Any thread may call this.
      *
      * @param result gets the result on the gossip thread, and replaces the callback of an earlier call for this host.
      *     It may get {@link Reachability#LATE} before the final result
@@ -102,16 +102,16 @@ public final class SignOfLife implements Suspects {
         private final CompletableFuture<GossipIo.Answer> other;
         private final List<CompletableFuture<Boolean>> tunnel = new ArrayList<>(1);
 
-        /** Whether the peer is relayed or has a placeholder, so that an underlay refusal comes from a firewall. */
+        /** Whether the peer is relayed or has a placeholder. An answer on the underlay then proves nothing. */
         private final boolean relayed;
 
-        /** Gets the result. Until {@link #ask} sets it, the question waits as long as possible for an answer. */
+        /** Gets the liveness probe's result. It is null while the peer is only a suspect and nobody has asked. */
         private @Nullable Consumer<Reachability> listener;
 
         @Nullable
         Reachability result;
 
-        /** Whether gossip may have heard the peer since the question began. */
+        /** Whether a member has appeared since this liveness probe began. A new request then starts a fresh probe. */
         boolean outdated;
 
         long steppedAt = began;
@@ -222,7 +222,7 @@ public final class SignOfLife implements Suspects {
             return hearing.hasHeardSince(began) ? Reachability.UNKNOWN : Reachability.NOT_ASKED;
         }
 
-        /** Remembers the host's answer time on the underlay if it was slow, and otherwise forgets it. */
+        /** Records a slow answer to a liveness probe, so that the host gets more time. A fast one clears that. */
         private void answered(long millis) {
             slow.remove(place);
             if (millis > SLOW_MILLIS) {
@@ -256,7 +256,10 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** Probes through the tunnel, then also by TCP, as a firewall or {@code icmp_ratelimit} can stop the answers. */
+    /**
+     * Sends a liveness probe through the tunnel; the future gives true if the host answers. TCP attempts follow the
+     * first packets, because a firewall or {@code icmp_ratelimit} can stop the answers to those packets.
+     */
     private CompletableFuture<Boolean> askThroughTunnel(Advertisement advert) {
         CompletableFuture<Boolean> answered = throughTunnel.probe(advert);
         throughTunnel.ends(advert).ifPresent(ends -> {
@@ -283,8 +286,8 @@ public final class SignOfLife implements Suspects {
     }
 
     /**
-     * Returns the milliseconds within which the host at this address should answer. The time is longer if gossip is
-     * slow at present, or if the host was slow in the last minute.
+     * Returns the milliseconds within which the host at this address should answer a liveness probe. The time is longer
+     * if gossip is slow at present, or if the host was slow in the last minute.
      */
     private int usualMillis(Contact place) {
         Slow known = slow.get(place);
@@ -302,7 +305,7 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** Drops the early questions that are stale or were answered: an answer does not show that a host still lives. */
+    /** Drops the liveness probes of suspects that are stale, failed or answered. An old answer proves nothing. */
     private void tidy() {
         early.values().removeIf(question -> {
             Reachability result = question.result;
@@ -324,7 +327,7 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** Discards the silence seen so far, because a new member may mean that a network fault has ended. */
+    /** Discards the silence that liveness probes have seen so far, as a new member may mean a fault has ended. */
     @Override
     public void memberAppeared() {
         early.values().forEach(Question::cancel);

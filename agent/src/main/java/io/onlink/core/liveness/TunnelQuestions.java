@@ -12,12 +12,13 @@ import java.util.concurrent.CompletableFuture;
 public interface TunnelQuestions {
     TunnelQuestions NONE = new TunnelQuestions() {};
 
-    /** The IPv4 tunnel addresses of this host and of a peer. */
+    /** The IPv4 tunnel addresses of this host and of a peer: the source and destination of a liveness probe. */
     record Ends(Ipv4 here, Ipv4 there) {}
 
     /**
-     * Sends probes, which the host's kernel answers even without an agent. The result completes with true at the first answer, on any thread.
-     * It never completes if this host has no route to the peer. Cancelling it ends the probes.
+     * Sends liveness probes through the tunnel, which the peer's kernel answers even without an agent. The future
+     * completes with true at the first answer, on any thread. It never completes if this host has no route to the peer.
+     * Cancelling it ends the probes.
      */
     default CompletableFuture<Boolean> probe(Advertisement advert) {
         return new CompletableFuture<>();

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which advertisements from gossip count, and gives them to the {@link MemberTable}. An advertisement must pass
- * the check against impersonation ({@link NodeKeyCheck}). It must not come from an earlier run of this agent, or from a
- * new host with a name that is in use. Only the loop's thread uses this class.
+ * Decides which advertisements from gossip are accepted, and gives them to the {@link MemberTable}. An advertisement
+ * must pass the check against impersonation ({@link NodeKeyCheck}). It must not come from an earlier run of this agent,
+ * or from a new host with a name that is in use. Only the loop's thread uses this class.
  */
 final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -31,7 +31,7 @@ final class Admission {
     private final NodeKeyCheck keyCheck;
     private final RecentDuplicates duplicates;
 
-    /** The latest list of members from gossip, before any check. */
+    /** The latest list of members from gossip, before the checks for impersonation and duplicate names. */
     private MembershipSnapshot unchecked = MembershipSnapshot.NONE;
 
     private MembershipSnapshot authentic = MembershipSnapshot.NONE;

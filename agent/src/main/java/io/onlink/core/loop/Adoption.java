@@ -17,28 +17,28 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Protects the routes that the previous run has left in the kernel. A new run does not know all members yet, and even
- * its first complete list of members can lack some. So until the time {@code hold} after that list, the run deletes
- * only routes whose claim it has seen itself.
+ * Keeps the routes that the previous run has left in the kernel from being deleted too early. A new run does not know
+ * all members yet, and even its first complete list of members can lack some. So until the time {@code hold} after that
+ * list, the run deletes only routes whose claim it has seen itself.
  *
  * <p>Only the loop's thread uses this class. Times are nanoseconds of a monotonic clock.
  */
 final class Adoption {
     private final Deadline end = new Deadline();
 
-    /** The destinations that a member has claimed in this run. */
+    /** The route destinations that a peer has claimed since this agent started. Passes may delete their routes. */
     private final Set<Prefix> claimed = new HashSet<>();
 
     private boolean active = true;
 
-    /** The number of hosts that the protected routes lead to. It is updated until gossip knows all members. */
+    /** The number of hosts to which the previous run's routes lead, counting only routes not yet claimed again. */
     private int hosts;
 
     boolean isActive() {
         return active;
     }
 
-    /** Lets the protection of the old routes end after {@code delay}, in place of any other deadline. */
+    /** Keeps the previous run's routes only until {@code delay} from now, in place of any other deadline. */
     void endAfter(Duration delay, long now) {
         if (active) {
             end.cancel();
@@ -46,7 +46,7 @@ final class Adoption {
         }
     }
 
-    /** Postpones the end of the protection if less than {@code least} is left. */
+    /** Keeps the previous run's routes for at least the time {@code least} from now, if they are still kept. */
     void extend(Duration least, long now) {
         if (end.until(now) < least.toNanos()) {
             endAfter(least, now);
@@ -58,10 +58,10 @@ final class Adoption {
     }
 
     /**
-     * Ends the protection of the old routes if its time is up. Returns whether this call has ended it.
+     * Lets passes delete the previous run's routes if the time to keep them is up. Returns whether this call did so.
      *
-     * @param keyDeleted whether a mesh key was deleted. That shortens the time, because a protected route may lead to a
-     *     host that has only the deleted key
+     * @param keyDeleted whether a mesh key was deleted. That shortens the time, because a kept route may lead to a host
+     *     that has only the deleted key
      * @param mayEnd gets the number of hosts that would lose their routes. If it returns false, it is asked again later
      */
     boolean endIfDue(boolean keyDeleted, IntPredicate mayEnd, long now) {
@@ -80,7 +80,7 @@ final class Adoption {
         return true;
     }
 
-    /** Stops protecting the routes to these peers, including the routes that they get while they are absent. */
+    /** Lets passes delete the previous run's routes to these peers' destinations and tunnel addresses. */
     void claim(Stream<Peer> peers) {
         if (active) {
             peers.forEach(peer -> {
@@ -95,8 +95,8 @@ final class Adoption {
     }
 
     /**
-     * Returns {@code view} without the peers that claim a subnet whose protected route leads to another host. Gossip
-     * may not have heard that other host yet.
+     * Returns {@code view} without the peers that claim a subnet which a route kept from the previous run sends to
+     * another host. Gossip may not have heard that other host yet. {@code dump} has the kernel's present routes.
      */
     PeerView withoutConflicts(PeerView view, Dump dump) {
         if (!active) {

@@ -45,12 +45,12 @@ final class Advertiser {
         }
     }
 
-    /** Updates the part of the advertisement that describes this host's links and offers. */
+    /** Advertises this host's current MTU, LANs and other offers, given the kernel's links in {@code dump}. */
     void follow(Dump dump) {
         attach(context.additions().offers().apply(settings.attachment(dump)));
     }
 
-    /** Advertises this attachment in place of the present one. */
+    /** Replaces what this host advertises about its MTU, ports and offers, and gossips it if it has changed. */
     void attach(Attachment attachment) {
         if (claim.attach(attachment)) {
             context.membership().advertise(claim.now());

@@ -34,7 +34,7 @@ public final class Agent {
     /** If the loop wakes up more than this late, it assumes that the process was paused and has missed gossip. */
     private static final Duration PAUSED = Duration.ofSeconds(1);
 
-    /** After a pause of the process, gossip needs this time to hear which members are alive. */
+    /** After a pause of the process, gossip needs this time to hear the members again, so route expiry waits. */
     private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
     /**
@@ -61,7 +61,7 @@ public final class Agent {
         KERNEL,
         /**
          * No peer has changed: the agent woke up only to send a liveness probe, to read a probe's result or to check
-         * gossip's list of members again for impersonation and duplicate names.
+         * gossip's list of members again for impersonation and duplicate names. No extra pass runs.
          */
         NO_NEWS,
         TIMER
@@ -123,13 +123,16 @@ public final class Agent {
         }
     }
 
-    /** A last word is the final change of this host's advertisement, when the whole host shuts down. */
+    /** Withdraws offers, such as LANs, from this host's advertisement when the whole host shuts down. */
     public interface LastWord {
-        /** Returns what this host still offers. {@code late} names the gateways with an overdue liveness probe. */
+        /**
+         * Returns what this host still advertises of {@code offered} as it shuts down. {@code view} has its peers, and
+         * {@code late} names the gateways among them that have not answered a liveness probe in time.
+         */
         Attachment apply(Attachment offered, PeerView view, Set<NodeName> late);
     }
 
-    /** Advertises the {@link LastWord}, and returns whether the advertisement changed. Call it after {@link #run}. */
+    /** Lets {@code word} withdraw this host's offers at shutdown, after {@link #run}. Returns true on a change. */
     public boolean say(LastWord word) {
         Attachment before = passes.advertiser.claim.now().attachment();
         Attachment after = word.apply(before, passes.view(), members.yielding());
@@ -260,8 +263,8 @@ public final class Agent {
     }
 
     /**
-     * Returns the nanoseconds from {@code now} until the loop has timed work to do. {@code now} comes from a monotonic
-     * clock and may be negative.
+     * Returns the nanoseconds that the loop may sleep until a pass, a liveness probe or a recheck of the members is
+     * due. {@code now} comes from a monotonic clock and may be negative.
      */
     long idle(long now) {
         return Math.min(Math.min(untilPass(now), passes.admission.untilDue(now)), untilQuestion(now));

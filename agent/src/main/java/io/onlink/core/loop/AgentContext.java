@@ -51,7 +51,7 @@ public record AgentContext(
      *
      * @param paths gives a snapshot of the path probes' results, from which a pass chooses carriers and MTUs
      * @param probes gives the newest results of the path probes at any time
-     * @param offers completes the part of the advertisement that describes this host's links and offers
+     * @param offers lets the features add their offers to what this host advertises about its links and ports
      * @param subnetAdvice tells the user what to do if another host owns this host's subnet
      */
     public record Additions(

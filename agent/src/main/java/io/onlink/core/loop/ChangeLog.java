@@ -56,7 +56,7 @@ final class ChangeLog {
         return rejections.pass(result.view().reportedBy(self.text()), nowNanos);
     }
 
-    /** Describes a change of a route or nexthop object. All other changes are shown as their commands. */
+    /** Returns the log text for a kernel change: words for a route or nexthop object, else the equivalent command. */
     private static String inWords(Change change) {
         if (change instanceof SetUnreachable set && set.form() == SetUnreachable.Form.UNREACHABLE) {
             return set.present()

@@ -30,8 +30,8 @@ final class Drift {
     }
 
     /**
-     * Returns the changes that undid another program's work, in a pass whose peers and hops have not changed. Adding a
-     * route where a conflicting route was is no repair, nor is an MTU change that follows the underlay's MTU.
+     * Returns the kernel changes of a pass that undid another program's work. Call it only if no peer or hop changed.
+     * Adding a route where a conflicting route was is no repair, nor is {@code newMtu}, which follows the underlay.
      */
     List<Change> repairs(ReconcileResult result, Optional<Change.SetMtu> newMtu) {
         // The candidate ways must be unchanged too, because a way can get its link before any hop lists that way.
@@ -47,9 +47,9 @@ final class Drift {
     }
 
     /**
-     * Returns whether {@code change} can be needed without any interference. Unused links, ports and WireGuard peers
-     * are deleted some time after their last use. Also, udev sets the reverse-path filter of each new link, WireGuard
-     * moves endpoints, and unreachable routes are removed for new addresses of the underlay.
+     * Returns whether a kernel change is no sign of drift, because it is also needed in normal operation. Unused links,
+     * ports and WireGuard peers are deleted some time after their last use. Also, udev sets the reverse-path filter of
+     * each new link, WireGuard moves endpoints, and unreachable routes are removed for new underlay addresses.
      */
     static boolean isRoutine(Change change) {
         return change instanceof Change.DeleteLink
@@ -60,7 +60,7 @@ final class Drift {
                 || (change instanceof Change.SetUdpPort port && !port.open());
     }
 
-    /** Returns whether {@code change} restores a WireGuard peer that the same pass has deleted as stuck. */
+    /** Returns whether {@code change} adds back a WireGuard peer that the same pass deleted only to reset it. */
     private static boolean isRenewal(Change change, ReconcileResult result) {
         return change instanceof Change.SetWireGuardPeer set
                 && result.applied()

@@ -49,7 +49,7 @@ final class HostReachability {
     static final int APART_MILLIS = 250;
     private static final int LATER_APART_MILLIS = 1250;
 
-    /** TCP_QUICKACK. With it off, the kernel waits 200 ms for data before it sends the last packet of a handshake. */
+    /** With TCP_QUICKACK off, the kernel delays a handshake's last ACK by 200 ms, so the reset can come first. */
     private static final ChannelOption<Boolean> QUICKACK = NioChannelOption.of(ExtendedSocketOptions.TCP_QUICKACK);
 
     private final EventLoop loop;
@@ -66,7 +66,10 @@ final class HostReachability {
         this.took = took;
     }
 
-    /** Starts a liveness probe, as {@code GossipIo.connect} describes. A failure gives {@link Answer#NOT_SENT}. */
+    /**
+     * Starts a liveness probe of {@code host}. The future stays open while that host is silent; cancel it to stop the
+     * attempts. A local failure gives {@link Answer#NOT_SENT}. {@code took} gets the answer time in milliseconds.
+     */
     static CompletableFuture<Answer> ask(
             EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took) {
         HostReachability question = new HostReachability(loop, sockets, host, took);
@@ -132,7 +135,7 @@ final class HostReachability {
         return text != null && text.contains(error);
     }
 
-    /** Returns whether this host has a route to the peer. Connecting a UDP socket looks it up, and sends nothing. */
+    /** Returns whether a route leads to the probed host. Connecting a UDP socket looks it up, and sends nothing. */
     private boolean hasRoute(@Nullable SocketAddress from) {
         try (DatagramChannel lookUp = DatagramChannel.open(StandardProtocolFamily.INET)) {
             lookUp.bind(from).connect(host);

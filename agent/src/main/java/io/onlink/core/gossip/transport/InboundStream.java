@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the packets of a TCP connection, each preceded by its length in four bytes. Only {@link CallBacks} sends back
- * on an inbound connection.
+ * Reads the sealed gossip packets of one TCP connection, each preceded by its length in four bytes. The first packet is
+ * a CONFIRM, the last step of the handshake that opens the session.
  *
  * <p>The connection is closed at the first invalid packet, and if no complete packet arrives in time.
  *
- * <p>The first packet is a CONFIRM, which opens the session.
+ * <p>A connection carries packets in one direction, unless a host behind shared NAT opened it ({@link CallBacks}).
  */
 final class InboundStream extends ByteToMessageDecoder {
-    /** The connection is closed unless a member's first packet arrives within this many seconds. */
+    /** A new TCP connection is closed unless a packet sealed with a mesh key arrives within this many seconds. */
     static final int AUTHENTICATION_SECONDS = 5;
 
     /** A member's connection is closed after this many seconds without a packet. */
@@ -38,7 +38,7 @@ final class InboundStream extends ByteToMessageDecoder {
     private boolean closed;
     private long deadline;
 
-    /** Closes the connection at the deadline. It references the connection, so it must be cancelled at the close. */
+    /** The timer that closes a silent connection. It is cancelled at the close, to free the connection's memory. */
     private @Nullable Future<?> timeout;
 
     InboundStream(Transport transport) {
@@ -72,7 +72,7 @@ final class InboundStream extends ByteToMessageDecoder {
         var unused = channel.close();
     }
 
-    /** Closes a replaced connection without counting a refusal. Through shared NAT, replacements are normal. */
+    /** Closes a member's old connection, but counts no refusal: a host behind shared NAT often opens a new one. */
     private static void retire(Channel channel) {
         var unused = channel.close();
     }

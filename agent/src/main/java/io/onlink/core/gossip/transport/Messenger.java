@@ -18,22 +18,22 @@ import java.util.concurrent.Semaphore;
  * subsystem gets the sockets of gossip. Any thread may call these methods.
  */
 public final class Messenger {
-    /** The most bytes of one type that may wait for their receiver. A short message counts as {@link #LEAST_BYTES}. */
+    /** Received messages of one frame type may queue for their receiver up to this many bytes. More are dropped. */
     static final int MAX_WAITING_BYTES = 4 << 20;
 
     static final int LEAST_BYTES = 1024;
 
-    /** The maximum number of waiting messages of a type whose messages are all short. */
+    /** At most this many received messages of a frame type may queue, if its payloads are limited to 1,024 bytes. */
     private static final int MAX_WAITING_SHORT = 1000;
 
     private final GossipSockets sockets;
     private final Delivery delivery;
 
-    /** Takes the messages of one type. */
+    /** A subsystem's handler for the messages of one {@link FrameType} that arrive from other agents. */
     public interface Receiver {
         /**
-         * Takes a message from the run with this boot id. If another member has forwarded the message, {@code from} and {@code boot}
-         * are not authenticated.
+         * Handles a message from the run with the boot id {@code boot} at the address {@code from}. If another member
+         * has forwarded the message, these two values are not authenticated.
          *
          * @return false if the message is malformed
          */
@@ -45,7 +45,7 @@ public final class Messenger {
         this.delivery = driver.delivery();
     }
 
-    /** The secrets with which this run signs its messages. */
+    /** Returns this run's secrets, among them the node key with which subsystems sign their messages. */
     public RunKeys keys() {
         return sockets.keys().orElseThrow();
     }
@@ -63,12 +63,12 @@ public final class Messenger {
         delivery.sendDirectly(advert, type, payload);
     }
 
-    /** Sets the receiver of a frame type. It runs on the gossip thread, so it must not block. */
+    /** Sets the handler for incoming messages of this type. It runs on the gossip thread, so it must not block. */
     public void listen(FrameType type, Receiver receiver) {
         listen(type, Runnable::run, receiver);
     }
 
-    /** Sets a receiver that runs on the thread of {@code owner}. While that thread is far behind, new messages are dropped. */
+    /** Sets the handler for incoming messages of this type, and runs it on {@code owner}. A full queue drops them. */
     public void listen(FrameType type, Executor owner, Receiver receiver) {
         Semaphore room =
                 new Semaphore(type.maxBytes <= LEAST_BYTES ? MAX_WAITING_SHORT * LEAST_BYTES : MAX_WAITING_BYTES);

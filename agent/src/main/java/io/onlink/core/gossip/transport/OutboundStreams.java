@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * closed when idle. Only the gossip thread uses this class.
  */
 final class OutboundStreams {
-    /** Called once, when a message was passed to the kernel or could not be sent. */
+    /** Is called once for an outgoing message, when the kernel has taken the message or sending it has failed. */
     interface Callback {
         /** Receives the reason why the message could not be sent, or null if it was sent. */
         void done(@Nullable Throwable error);
@@ -44,7 +44,7 @@ final class OutboundStreams {
         this.bootstrap = bootstrap;
     }
 
-    /** Seals the bytes of a frame, and sends them to the peer. Opens a connection if there is none. */
+    /** Seals the encoded frame {@code text}, and sends it to the peer by TCP. Opens a connection if there is none. */
     void send(Session to, byte[] text, Callback callback) {
         EventLoops.onDone(connection(to), connected -> {
             if (connected.isSuccess()) {
@@ -56,7 +56,7 @@ final class OutboundStreams {
         });
     }
 
-    /** Returns the connection to a peer, and opens it if needed. {@link CallBacks} lets the peer write on it too. */
+    /** Returns the TCP connection to a peer, opened if needed. If this host is behind shared NAT, it is two-way. */
     ChannelFuture connection(Session to) {
         ChannelFuture existing = connections.get(to.boot());
         if (existing != null && (!existing.isDone() || existing.channel().isActive())) {
@@ -86,7 +86,7 @@ final class OutboundStreams {
     }
 
     /**
-     * Writes a packet, or fails if earlier ones are still waiting for a slow peer.
+     * Writes a sealed packet with its length to a TCP connection. Fails if too much already waits for a slow peer.
      *
      * @param packet encrypts the packet when it is written, so that sequence numbers are in order
      */
@@ -104,7 +104,7 @@ final class OutboundStreams {
         EventLoops.onDone(stream.writeAndFlush(frame), sent -> callback.done(sent.cause()));
     }
 
-    /** Closes the connection if it is idle, or if the peer sends anything on it. */
+    /** Sets up a send-only TCP connection, so that it closes when it is idle or when the peer sends anything. */
     private static final class Setup extends ChannelInitializer<SocketChannel> {
         @Override
         protected void initChannel(SocketChannel channel) {

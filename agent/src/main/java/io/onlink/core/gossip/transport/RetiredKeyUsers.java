@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The addresses that have lately sent packets with the id of a retired mesh key. Anyone who has seen old gossip can
- * forge such packets. So the list is short, and serves only to inform the user.
+ * Lists the addresses that have lately sent gossip with a mesh key that a rotation has retired. Anyone who has seen old
+ * gossip can forge such packets. So the list is short, and serves only to inform the user, as in {@code onlink status}.
  */
 public final class RetiredKeyUsers {
     static final int MAX_ADDRESSES = 8;
 
-    /** How long an address stays listed after its last packet. A rejected host retries at least once a minute. */
+    /** An address is reported this long after its last packet with a retired key. Hosts retry within a minute. */
     static final Duration EXPIRY = Duration.ofMinutes(2);
 
     private static final class Use {
@@ -29,10 +29,10 @@ public final class RetiredKeyUsers {
 
     private final Map<InetAddress, Use> users = new HashMap<>();
 
-    /** The ids of the retired mesh keys, in ascending order. */
+    /** The ids by which packet headers name the mesh keys that rotations have retired, sorted for binary search. */
     private volatile int[] retired = {};
 
-    /** Sets the fingerprints of the retired mesh keys. Any thread may call this. */
+    /** Sets which mesh keys count as retired, by their fingerprints of 8 hex digits. Any thread may call this. */
     public void retired(List<String> fingerprints) {
         retired = fingerprints.stream()
                 .filter(one -> one.matches("[0-9a-f]{8}"))
@@ -45,7 +45,7 @@ public final class RetiredKeyUsers {
         return Arrays.binarySearch(retired, keyId) >= 0;
     }
 
-    /** Lists the source of a rejected packet if its key is retired. {@code now} is by {@link System#nanoTime}. */
+    /** Records the sender of a rejected packet if its mesh key is retired. {@code now} is {@link System#nanoTime}. */
     synchronized void packet(InetAddress source, int keyId, long now) {
         if (!isRetired(keyId)) {
             return;
@@ -60,7 +60,7 @@ public final class RetiredKeyUsers {
         }
     }
 
-    /** Removes an address from the list, because it has opened a session with a current mesh key. */
+    /** Stops reporting this address as a user of a retired mesh key, because it has opened a valid session. */
     synchronized void cured(InetAddress source) {
         users.remove(source);
     }
@@ -69,7 +69,7 @@ public final class RetiredKeyUsers {
         users.values().removeIf(use -> now - use.at >= EXPIRY.toNanos());
     }
 
-    /** Returns the fingerprint of the retired key that each listed address uses. Any thread may call this. */
+    /** Maps each recent user of a retired mesh key to that key's fingerprint. Any thread may call this. */
     public synchronized Map<Ipv4, String> current(long now) {
         expire(now);
         Map<Ipv4, String> all = new TreeMap<>();

@@ -60,12 +60,12 @@ final class Transport implements PacketSink {
     /** Timeout of a TCP connection attempt, in milliseconds. */
     static final int CONNECT_TIMEOUT_MILLIS = 1000;
 
-    /** The datagram that tests a new ESP key. Gossip ignores it, as only its decryption by the kernel matters. */
+    /** A datagram with this payload tests whether the peer's kernel can decrypt a new ESP key. Gossip ignores it. */
     static final byte[] KEY_TEST = "onlink key test".getBytes(StandardCharsets.US_ASCII);
 
-    /** Receives all frames, on the gossip thread. */
+    /** Gets each frame that arrives from another agent, decrypted and decoded, on the gossip thread. */
     interface Inbox {
-        /** Handles a frame. Its {@link Frame#source} is not null. */
+        /** Handles a received frame, whose {@link Frame#source} names the sender and is never null. */
         void frame(Frame frame);
     }
 
@@ -73,7 +73,10 @@ final class Transport implements PacketSink {
     final ConnectionLimits limits = new ConnectionLimits();
     final Sessions sessions;
 
-    /** The gossip thread's delay in nanoseconds. Handshakes add it twice, because the answer may be delayed too. */
+    /**
+     * The gossip thread's lag under overload, in nanoseconds. A handshake waits longer by twice this time before it
+     * retries, because the answer may be delayed too.
+     */
     private long overloadDelay;
 
     private final Inbox inbox;
@@ -88,17 +91,17 @@ final class Transport implements PacketSink {
     final CallBacks callBacks = new CallBacks(this, streams);
 
     /**
-     * The timer that calls {@link Sessions#tick}, or null if no handshake is under way. The fields from here on belong
-     * to the gossip thread.
+     * The timer that repeats or gives up unanswered session handshakes, or null if none is under way. The fields from
+     * here on belong to the gossip thread.
      */
     private @Nullable Future<?> timer;
 
     private long timerAt;
 
-    /** Addresses of seeds and members, including those that have not answered yet. */
+    /** Matches the addresses of seeds and members, even silent ones. A stranger's connections are dropped first. */
     private Predicate<InetAddress> expected = address -> false;
 
-    /** Learns of each agent that has repeated its request for a session; see {@link PacketSink#waiting}. */
+    /** Is told of each agent that asks for a session again, which shows that this host's answer was lost or late. */
     private Consumer<Contact> waiting = agent -> {};
 
     /** The UDP socket, or null while the transport is not open. Any thread may read this field. */
@@ -136,7 +139,7 @@ final class Transport implements PacketSink {
         return loop;
     }
 
-    /** Binds both sockets and starts the gossip thread. */
+    /** Binds the UDP and TCP sockets of the gossip port, and starts the gossip thread. */
     void open() throws MembershipException {
         InetSocketAddress local = Sockets.address(settings.bind(), settings.port());
         Channel unused = bound(
@@ -241,13 +244,13 @@ final class Transport implements PacketSink {
         updateTimer();
     }
 
-    /** Returns the nanoseconds spent on the current batch of datagrams; see {@code GossipIo.backlog}. */
+    /** Returns for how many nanoseconds the gossip thread has read datagrams without a break, delaying its timers. */
     long backlog() {
         GossipSocket socket = udp;
         return socket == null ? 0 : socket.backlog();
     }
 
-    /** Sets the nanoseconds by which overload delays repeated handshakes; see {@code GossipIo.overloaded}. */
+    /** Postpones handshake retries by twice {@code delay} nanoseconds while this process lacks CPU. 0 ends that. */
     void overloaded(long delay) {
         boolean ended = delay == 0 && overloadDelay > 0;
         overloadDelay = delay;
@@ -256,7 +259,7 @@ final class Transport implements PacketSink {
         }
     }
 
-    /** Sets the timer for the next {@link Sessions#tick}, if a handshake is under way. */
+    /** Schedules the next retry or timeout of the unanswered session handshakes, if there are any. */
     private void updateTimer() {
         if (!sessions.isWaiting()) {
             return;
@@ -288,7 +291,7 @@ final class Transport implements PacketSink {
         }
     }
 
-    /** Handles a packet received on a stream. Returns the sender's session, or null if the stream must be closed. */
+    /** Handles a sealed packet that came by TCP. Returns the sender's session, or null to close the connection. */
     @Nullable
     Session frame(byte[] packet, InetSocketAddress source, long now) {
         Session sender = sessions.frame(packet, source, now);
@@ -296,7 +299,7 @@ final class Transport implements PacketSink {
         return sender;
     }
 
-    /** Starts the handshake timer unless it is running. A received packet can start a handshake too. */
+    /** Starts the timer for handshake retries unless it runs, because a received packet can start a handshake. */
     private void startTimer() {
         if (timer == null) {
             updateTimer();
@@ -332,12 +335,15 @@ final class Transport implements PacketSink {
         }
     }
 
-    /** Replaces the addresses at which seeds and members are expected. Only the gossip thread calls this. */
+    /**
+     * Sets which addresses belong to seeds and members. Their packets with an unknown mesh key are logged for each
+     * address, and their unauthenticated TCP connections are dropped last. Only the gossip thread calls this.
+     */
     void expect(Predicate<InetAddress> addresses) {
         expected = addresses;
     }
 
-    /** Whether a member has used this address or is expected there. */
+    /** Returns whether this address belongs to a seed or a member, as opposed to a stranger. */
     boolean knows(InetAddress address) {
         return sessions.knows(address) || expected.test(address);
     }
@@ -356,7 +362,7 @@ final class Transport implements PacketSink {
         }
     }
 
-    /** Sets the listener for agents that repeat their request for a session. Call this before {@link #open}. */
+    /** Sets who is told when an agent asks for a session again, having got no answer. Call before {@link #open}. */
     void onWaiting(Consumer<Contact> listener) {
         waiting = listener;
     }

@@ -12,24 +12,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns about hosts that use a mesh key that this host does not have, and counts the packets of members among them.
+ * Warns about hosts that send gossip with a mesh key that this host does not have. For a metric, it also counts such
+ * packets from each member's address.
  *
- * <p>The cause is usually a rotation that the host has missed. The source addresses may be forged, so they are
- * logged at a limited rate and have no other effect.
+ * <p>The cause is usually a rotation that the host has missed. The source addresses may be forged, so they are logged
+ * at a limited rate and have no other effect.
  */
 final class UnknownKeyLog {
-    /** Maximum number of members that are counted separately. */
+    /** Packets with an unknown mesh key are counted for at most this many member addresses. Others are ignored. */
     static final int MAX_MEMBERS = 256;
 
-    /** Maximum number of members logged per minute. The metric names them all. */
+    /** At most this many warnings a minute name a member that uses an unknown mesh key. The metric names them all. */
     static final int MAX_LOGGED = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger(UnknownKeyLog.class);
 
-    /** Minimum time between two log lines about the same member, and between two about other hosts. */
+    /** The least time between two warnings about one member's unknown mesh key. All non-members share one limit. */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A member without packets for this long is removed. */
+    /** A member's count of packets with an unknown mesh key is dropped after this long without such a packet. */
     private static final long EXPIRY_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private static final class Count {
@@ -41,7 +42,7 @@ final class UnknownKeyLog {
     final RetiredKeyUsers retired = new RetiredKeyUsers();
     private final Map<InetAddress, Count> members = new ConcurrentHashMap<>();
 
-    /** The start of the minute in which {@link #logged} counts. Only the gossip thread uses the fields from here on. */
+    /** The start of the current minute of the log's rate limit. The fields from here on are the gossip thread's. */
     private long minuteStart;
 
     private int logged;
@@ -49,7 +50,7 @@ final class UnknownKeyLog {
     private boolean strangerLogged;
     private long strangerLoggedAt;
 
-    /** Counts and logs a packet with an unknown key from a member's address. Only the gossip thread calls this. */
+    /** Counts and logs a packet with an unknown mesh key from a member's address. Runs on the gossip thread. */
     void member(InetAddress source, int keyId, long now) {
         if (retired.isRetired(keyId)) {
             // The rotation has already named that host, and anyone can forge packets with a retired key. So they must
@@ -84,8 +85,8 @@ final class UnknownKeyLog {
     }
 
     /**
-     * Logs a packet with an unknown key from an address that is no member's, once a minute for all such addresses. It
-     * allocates memory only for that log line. Only the gossip thread calls this.
+     * Logs a packet with an unknown mesh key from an address that is no member's, once a minute for all such addresses.
+     * It allocates memory only for that log line. Only the gossip thread calls this.
      */
     void stranger(InetAddress source, int keyId, long now) {
         if (!strangerLogged || now - strangerLoggedAt >= LOG_INTERVAL_NANOS) {
@@ -127,7 +128,7 @@ final class UnknownKeyLog {
     }
 
     /**
-     * Returns the number of packets with an unknown key, by member address. Any thread may call this.
+     * Returns the number of packets with an unknown mesh key, by the sending member's IP. Any thread may call this.
      *
      * @param now the time by {@link System#nanoTime}
      */

@@ -30,7 +30,7 @@ public final class AdvertisementCodec {
     /** The maximum length of an encoded advertisement. The limits on subnets and grants keep every claim below it. */
     public static final int MAX_BYTES = 1024;
 
-    /** The most bytes by which later advertisements of a run can exceed its first, not counting LANs. */
+    /** The bytes kept free in a run's first advertisement for numbers that grow later. LANs are not included. */
     private static final int GROWTH = 32;
 
     private AdvertisementCodec() {}
@@ -90,7 +90,7 @@ public final class AdvertisementCodec {
                 : message.clearVersion().build().toByteArray();
     }
 
-    /** Appends the signature to an encoded advertisement, if there is room for it. */
+    /** Returns the encoded advertisement with the node key's signature appended, or unsigned if it would not fit. */
     public static byte[] sign(byte[] encoded, NodeKeyPair keys) {
         if (encoded.length + Identity.SIGNATURE_FIELD > MAX_BYTES) {
             return encoded;
@@ -103,12 +103,15 @@ public final class AdvertisementCodec {
                 .toByteArray();
     }
 
-    /** Returns whether a run's first advertisement leaves room for a signature, even after its numbers have grown. */
+    /** Returns whether a run's first advertisement fits the size limit with a signature and 32 bytes to grow. */
     public static boolean hasRoomForSignature(Advertisement first) {
         return encode(first).length + GROWTH + Identity.SIGNATURE_FIELD <= MAX_BYTES;
     }
 
-    /** Returns the service instances that fit into every advertisement of a run that offers these LANs. */
+    /**
+     * Returns as many of the service {@code instances} as fit into every advertisement of a run without exceeding the
+     * size limit. {@code first} is the run's first advertisement, and {@code lans} are all LANs that it may offer.
+     */
     public static List<Instance> fitting(Advertisement first, List<Prefix> lans, List<Instance> instances) {
         Attachment now = first.attachment();
         int room = MAX_BYTES

@@ -15,7 +15,7 @@ record Frame(FrameType type, byte[] payload, @Nullable Contact source) {
         return new Frame(type, payload, null);
     }
 
-    /** A copy of this frame, as received from this sender. */
+    /** Returns a copy of this received frame with {@code sender} as its source. */
     public Frame from(Contact sender) {
         return new Frame(type, payload, sender);
     }

@@ -13,18 +13,18 @@ import java.util.Arrays;
  * </pre>
  */
 public final class FrameCodec {
-    /** Maximum length of a packet in a datagram, in bytes. Leaves room for tunnels in an MTU of 1500. */
+    /** The maximum bytes of a sealed packet sent by UDP. It leaves room for tunnel headers in an MTU of 1500. */
     public static final int MAX_DATAGRAM = 1400;
 
-    /** Maximum length of a packet on a stream, in bytes. Enough for several thousand members. */
+    /** The maximum bytes of a sealed packet sent by TCP. That is enough to list several thousand members. */
     public static final int MAX_FRAME = 1 << 20;
 
     private FrameCodec() {}
 
     /**
-     * Encodes a frame.
+     * Returns the frame's type byte followed by its payload, ready to be sealed.
      *
-     * @throws IllegalArgumentException if the packet would be longer than {@link #MAX_FRAME}
+     * @throws IllegalArgumentException if the sealed packet would be longer than {@link #MAX_FRAME}
      */
     public static byte[] encode(Frame frame) {
         if (frame.payload().length > MAX_FRAME - SealedPacket.OVERHEAD - 1) {

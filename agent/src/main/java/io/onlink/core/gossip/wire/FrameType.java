@@ -4,25 +4,25 @@ import org.jspecify.annotations.Nullable;
 
 /** The type of a frame. The codes are part of the wire format and must not change. Codes 1 to 5 are reserved. */
 public enum FrameType {
-    /** A message of the membership protocol, see {@link GossipCodec}. */
+    /** A SWIM message, such as a ping or news about members. {@link GossipCodec} encodes the payload. */
     MEMBERSHIP(6),
 
-    /** Tells the receiver that its tunnel probes reach the sender, although it gets no replies. It has no payload. */
+    /** An empty frame that tells a peer: "Your path probes reach me, although my replies do not reach you." */
     HEARD(7, 0),
 
-    /** A message of the key exchange. It is sent only to agents that advertise {@code KEY_EXCHANGE}. */
+    /** A message with which two agents agree on IPsec keys. The receiver must advertise {@code KEY_EXCHANGE}. */
     KEYS(8),
-    /** Asks an agent for a page of its report, see {@code Requests}. The receiver must advertise {@code REPORTS}. */
+    /** Asks for a page of the receiver's report, such as its status. The receiver must advertise {@code REPORTS}. */
     REQUEST(9),
-    /** The answer to a {@link #REQUEST}. */
+    /** Carries the page of this agent's report that another agent has asked for with a {@link #REQUEST}. */
     REPLY(10),
-    /** An order of {@code onlink key} or {@code onlink remove}. The receiver must advertise a node key. */
+    /** A signed order to change the mesh key or remove a host. The receiver must advertise a node key. */
     ORDER(11),
-    /** The answer to an {@link #ORDER}. */
+    /** A host's answer to an {@link #ORDER}, which is a signed request to change the mesh key or remove a host. */
     RECEIPT(12),
-    /** Asks which source address the receiver sees, see {@code NatProbe}. The receiver must advertise a node key. */
+    /** Asks which source address the receiver sees, to detect NAT. The receiver must advertise a node key. */
     WHERE(13),
-    /** The answer to a {@link #WHERE}, with the source address that the question had on arrival. */
+    /** Answers a {@link #WHERE} with the source address of that frame on arrival: the asker's address after NAT. */
     SEEN(14),
     /** Wraps a frame that a helper passes on, see {@code Detours}. The receiver must advertise {@code DETOURS}. */
     DETOUR(15),
@@ -31,26 +31,29 @@ public enum FrameType {
      * must advertise {@code WIREGUARD}, {@code RELAYED} or {@code RELAYS}.
      */
     FALLBACK(16, 512),
-    /** Accepts the subnet that the receiver wants. The receiver must advertise {@code AWAITS_ACKNOWLEDGEMENTS}. */
+    /**
+     * Tells a newcomer that the sender does not object to its wanted subnet. The newcomer must advertise {@code
+     * AWAITS_ACKNOWLEDGEMENTS}.
+     */
     SUBNET_ACK(17, 17),
     /**
-     * An empty frame that says that the sender's tunnel probes to the receiver get no replies. The receiver must
-     * advertise {@code CHECKS_BACK}.
+     * An empty frame that tells a peer: "My path probes to you get no replies." The peer then probes the path at once.
+     * It must advertise {@code CHECKS_BACK}.
      */
     UNANSWERED(18, 0),
     /**
-     * An empty frame that asks the receiver to open a TCP connection, on which the sender can send a long frame. The
-     * receiver must advertise {@code BEHIND_SHARED_NAT}.
+     * An empty frame that asks a host behind shared NAT, which cannot accept connections, to connect to the sender by
+     * TCP. The sender then sends its long frames there. The receiver must advertise {@code BEHIND_SHARED_NAT}.
      */
     CALL_BACK(19, 0),
-    /** A {@code NatAdvice} for a new host behind NAT. It only answers a {@link #WHERE} that has a placeholder. */
+    /** Tells a new host behind shared NAT whether it can join. It answers a {@link #WHERE} with a placeholder. */
     ADVICE(20);
 
     private static final FrameType[] ALL = values();
 
     public final int code;
 
-    /** The maximum length of this type's payload. The {@code Messenger} counts a longer payload as malformed. */
+    /** The maximum bytes of this type's payload. The {@code Messenger} drops a longer one as malformed. */
     public final int maxBytes;
 
     FrameType(int code) {

@@ -83,9 +83,9 @@ public final class GossipCodec {
     }
 
     /**
-     * Decodes and validates a message.
+     * Decodes and validates a SWIM message from another agent.
      *
-     * @param bytes at most {@link FrameCodec#MAX_FRAME}
+     * @param bytes the payload of a {@link FrameType#MEMBERSHIP} frame, at most {@link FrameCodec#MAX_FRAME} bytes
      */
     public Message decode(byte[] bytes) throws MalformedGossipException {
         try {

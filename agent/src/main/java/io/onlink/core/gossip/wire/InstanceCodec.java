@@ -19,13 +19,13 @@ import java.util.stream.Stream;
  * bytes of addresses, because the whole advertisement has only {@value AdvertisementCodec#MAX_BYTES} bytes.
  */
 final class InstanceCodec {
-    /** The position of a role in this list is its number in gossip. */
+    /** The roles of service instances. A role's index is its number on the wire, so the order must not change. */
     private static final List<Role> ROLES =
             List.of(Role.REPLICA, Role.ALIAS, Role.SINGLE, Role.PRESUMED, Role.STANDBY, Role.DRAINED);
 
     private InstanceCodec() {}
 
-    /** Adds instances while the message fits into {@code room} bytes. Those withheld from DNS are dropped first. */
+    /** Adds service instances to {@code message} up to {@code room} bytes. Standby and drained ones are cut first. */
     static void add(Advertisement.Builder message, List<Instance> instances, List<Prefix> subnets, int room) {
         message.addAllInstances(encode(withheld(false, instances), subnets));
         message.addAllWithheld(encode(withheld(true, instances), subnets));
@@ -37,7 +37,7 @@ final class InstanceCodec {
         }
     }
 
-    /** Returns the instances that {@link #add} fits into an empty message, at most {@code MAX_INSTANCES}. */
+    /** Returns the service instances whose encoding fits into {@code room} bytes, at most 32 of them. */
     static List<Instance> fitting(List<Instance> instances, List<Prefix> subnets, int room) {
         List<Instance> first = Stream.concat(withheld(false, instances).stream(), withheld(true, instances).stream())
                 .limit(ServiceRule.MAX_INSTANCES)
@@ -53,7 +53,7 @@ final class InstanceCodec {
                 .toList();
     }
 
-    /** Returns the service instances of an advertisement. Those that are withheld from DNS come last. */
+    /** Decodes the service instances of an advertisement. Standby and drained ones, which DNS omits, come last. */
     static List<Instance> decode(Advertisement message, List<Prefix> subnets) {
         List<Instance> all = new ArrayList<>();
         for (Instance one : decode(message.getInstancesList(), subnets)) {
@@ -86,7 +86,7 @@ final class InstanceCodec {
         return messages;
     }
 
-    /** Decodes instances, and skips invalid and surplus ones, so that a bad service never costs its host a route. */
+    /** Decodes service instances. Skips invalid and surplus ones, so a bad service never costs its host a route. */
     static List<Instance> decode(List<io.onlink.proto.v1.Instance> messages, List<Prefix> subnets) {
         List<Instance> instances = new ArrayList<>();
         String service = "";

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Protection against exhausted memory: an empty member takes 4 bytes in a frame but 200 bytes as an object.
  */
 final class MessageLimits {
-    /** Maximum number of fields unknown to this version, which later versions may add. Allows four for each member. */
+    /** A gossip message may have this many protobuf fields that only later versions know: four for each member. */
     static final int MAX_UNKNOWN = 4 * Message.MAX_MEMBERS;
 
-    /** Maximum number of list elements: the accusers of all members and the 64 hashes of a digest. */
+    /** A gossip message may list this many numbers: all members' accusers, and the 64 hashes of anti-entropy. */
     static final int MAX_ELEMENTS = Member.MAX_ACCUSERS * Message.MAX_MEMBERS + Long.SIZE;
 
     /**
-     * The message types. Each character describes a field, in the order of the field numbers:
+     * The layouts of the messages in {@code gossip.proto}. Each character gives a field's type, by field number:
      *
      * <pre>
      * 4  fixed32          b  bytes       B  the message type whose ordinal is the field number
@@ -46,9 +46,7 @@ final class MessageLimits {
             this.fields = fields;
         }
 
-        /**
-         * Returns the character that describes the field with this protobuf tag, or a blank if the field is unknown.
-         */
+        /** Returns the type code of the field with this protobuf tag, such as '4' for fixed32, or ' ' if unknown. */
         char kind(int tag) {
             int number = WireFormat.getTagFieldNumber(tag);
             char kind = number > fields.length() ? ' ' : fields.charAt(number - 1);
@@ -63,7 +61,7 @@ final class MessageLimits {
             return matches ? kind : ' ';
         }
 
-        /** The message type of a field of this kind, or null if the field is not a message. */
+        /** Returns the layout of the protobuf message inside a field with this type code, or null if it has none. */
         static @Nullable Shape nested(char kind, int tag) {
             return switch (kind) {
                 case 'B' -> values()[WireFormat.getTagFieldNumber(tag)];
@@ -85,7 +83,7 @@ final class MessageLimits {
     }
 
     /**
-     * Checks an encoded message.
+     * Checks that an encoded gossip message has few enough members, list elements and unknown fields to be parsed.
      *
      * @return the number of fields unknown to this version
      * @throws IllegalArgumentException if it exceeds a limit. The message names the limit.
