@@ -27,43 +27,43 @@ public interface Addressing {
     }
 
     /**
-     * Begins to keep the paths to this host open, if they need that.
+     * Starts the regular pings that keep this host's mappings in a shared NAT open. Other hosts send none.
      *
      * @param ping sends a ping to a member
-     * @param overloadDelay gives {@link Membership#overloadDelay}
+     * @param overloadDelay gives the nanoseconds by which overload slows gossip on this host
      */
     void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay);
 
-    /** Notes a new advertisement. Returns it with the node IP at which this host reaches that member. */
+    /** Notes a member's addresses. Returns {@code advert} with the node IP at which this host reaches the member. */
     Advertisement learn(Advertisement advert);
 
-    /** Receives the advertisements of all live members after each change of the membership. */
+    /** Receives all live members after each change of the membership, to choose the possible helpers among them. */
     void members(List<Advertisement> alive);
 
-    /** Notes that a frame has come straight from this address. */
+    /** Notes the source address of a frame that came without a helper, so that {@link #source} can return it. */
     void heard(Contact from);
 
-    /** Returns where the packets of the run with this boot id have come from lately. */
+    /** Returns the source address of the latest packet from the run with this boot id, if one came within 25 s. */
     Optional<Contact> source(long boot);
 
-    /** Returns where packets for the address in a member's record go, or nothing if there is no direct path. */
+    /** Returns where to send packets for the member that gossip lists at this address; empty if only a detour works. */
     Optional<Contact> of(Contact member);
 
-    /** Returns where packets for the address in an advertisement go, or nothing if there is no direct path. */
+    /** Returns where to send packets for the address that a member has signed; empty if only a detour works. */
     Optional<Contact> signed(Advertisement advert);
 
-    /** Returns a member's private address if this host shares that network, else the given one. No path may exist. */
+    /** Returns the member's private address if both hosts share that network, else {@code member}, reachable or not. */
     Contact nearest(Contact member);
 
     /** Returns whether this address only identifies a member, so that no packet reaches the member there. */
     boolean isPlaceholder(Contact place);
 
-    /** Returns whether the path to a member depends on the member's advertisement, and not on its record alone. */
+    /** Returns whether {@link #of} needs this member's advertisement to find a path, as it does with shared NAT. */
     boolean needsAdvertisement(Contact member);
 
     /** Returns the boot ids of the members that can pass messages on where no direct path exists, the best first. */
     List<Long> helpers();
 
-    /** Returns whether the run with this boot id must open the TCP connection for a long message to it. */
+    /** Returns whether the run with this boot id accepts no TCP connection, and so must open one for long frames. */
     boolean callsBack(long boot);
 }

@@ -59,10 +59,10 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
 
     /** The calls with which Atomix starts and stops Onlink's gossip. */
     interface Protocol {
-        /** Opens the sockets, and contacts the seeds. {@code seeds} gives their present addresses at each call. */
+        /** Opens the gossip sockets, and contacts the seeds. {@code seeds} gives their current addresses. */
         void join(Supplier<List<Contact>> seeds) throws MembershipException;
 
-        /** Closes the sockets. It announces no leave, because a stopped agent keeps its routes. */
+        /** Closes the gossip sockets. It announces no leave, because a stopped agent keeps its routes. */
         void stop();
     }
 
@@ -78,7 +78,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         service.addListener(event -> FatalErrors.run(() -> changed.accept(event)));
     }
 
-    /** Starts Atomix's service, which calls {@link Protocol#join}. */
+    /** Starts Atomix's membership service, which opens the gossip sockets and contacts the seeds. */
     void start() throws MembershipException {
         try {
             service.start().join();
@@ -90,7 +90,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         }
     }
 
-    /** Stops Atomix's service, which calls {@link Protocol#stop}. Returns false if the service did not run. */
+    /** Stops Atomix's membership service, which closes the gossip sockets. Returns false if it did not run. */
     boolean stop() {
         boolean ran = service.isRunning();
         // Atomix ends by removing a handler from its own messaging, which does not exist. Only that last step fails.
@@ -98,7 +98,11 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         return ran;
     }
 
-    /** Replaces the list of the other members, and posts an Atomix event for each difference. */
+    /**
+     * Replaces the list of the other members with {@code now}, and posts an Atomix event for each difference.
+     *
+     * @param localize gives each new advertisement the node IP at which this host reaches that member
+     */
     void update(Collection<io.onlink.core.gossip.swim.Member> now, UnaryOperator<Advertisement> localize) {
         Map<Long, GossipMember> before = members;
         Map<Long, GossipMember> after = new LinkedHashMap<>();
@@ -135,7 +139,7 @@ final class AtomixService extends AbstractListenerManager<GroupMembershipEvent, 
         return members.values();
     }
 
-    /** The members that Atomix's service holds, this node included. */
+    /** Returns all members that Atomix's membership service knows, this node included. */
     Set<Member> members() {
         return service.getMembers();
     }

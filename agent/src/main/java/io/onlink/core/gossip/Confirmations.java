@@ -18,14 +18,14 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * Asks the agent at an address whether a claim is its own. It sends pings that mention the agent, which all versions
- * answer with their own member record. The pings have random numbers, so only a receiver at that address can answer.
+ * Asks the agent at a claim's address whether the claim is its own. It sends pings that mention the agent, which all
+ * versions answer with their own advertisement. The pings have random numbers, so only their receiver can answer.
  */
 final class Confirmations {
-    /** The number of pings that one confirmation sends to each run. */
+    /** How many pings go to an agent to ask it whether a claim is its own. */
     private static final int PINGS = 6;
 
-    /** The number of pings whose answers must match the claim. Nobody can guess so many random 32-bit numbers. */
+    /** How many pings must be answered with a claim to confirm it. Nobody can guess so many random 32-bit numbers. */
     private static final int NEEDED = 3;
 
     /** The maximum number of answers kept for one ping. Someone on the path may answer besides the agent. */
@@ -33,7 +33,7 @@ final class Confirmations {
 
     private static final Duration WAIT = Duration.ofSeconds(1);
 
-    /** How many times to wait for {@link #WAIT} while answers are missing. A slow host's packets take up to 3 s. */
+    /** How many one-second periods to wait for the answers that confirm a claim. A slow host's packets take 3 s. */
     private static final int WAITS = 4;
 
     private final GossipIo io;
@@ -42,10 +42,10 @@ final class Confirmations {
     private final RandomGenerator random;
     private final Consumer<Advertisement> confirmed;
 
-    /** The advertisements that have come back for each pending ping, by the ping's number. */
+    /** The advertisements in the answers to each pending ping, by the ping's random sequence number. */
     private final Map<Integer, List<Advertisement>> open = new HashMap<>();
 
-    /** {@code sources} gives the address from which a run's packets come; see {@link Addressing#source}. */
+    /** {@code sources} finds a run's source address by boot id. {@code confirmed} receives each confirmed claim. */
     Confirmations(
             GossipIo io,
             Site site,
@@ -59,7 +59,10 @@ final class Confirmations {
         this.confirmed = confirmed;
     }
 
-    /** Asks the agent at the address of {@code advert} whether that claim is its own: {@link Membership#confirm}. */
+    /**
+     * Asks the agent at the address of {@code advert} whether that claim is its own, and reports it as confirmed if so.
+     * {@code known} is the claim that it would replace, or itself; that claim's run is asked too, and can contradict.
+     */
     void ask(Advertisement advert, Advertisement known) {
         if (!advert.hasPlaceholder() && !known.hasPlaceholder()) {
             Advertisement place = advert.nodeIp().equals(known.nodeIp()) ? known : advert;
@@ -118,7 +121,7 @@ final class Confirmations {
         return numbers;
     }
 
-    /** Records the advertisement in an ack that answers a pending ping. Ignores all other acks. */
+    /** Keeps the advertisement in an ack if its ping asked an agent to confirm a claim. Ignores all other acks. */
     void receive(Message.Ack ack) {
         List<Advertisement> answers = open.get(ack.seq());
         if (answers != null && answers.size() < MAX_ANSWERS && ack.news().size() == 1) {

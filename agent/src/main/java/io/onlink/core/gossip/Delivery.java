@@ -33,7 +33,7 @@ public final class Delivery {
 
     final Addressing addressing;
 
-    /** Null unless this node advertises {@link Feature#DETOURS}. */
+    /** Sends and forwards frames through helpers. Null unless this node advertises {@link Feature#DETOURS}. */
     private final @Nullable Detours detours;
 
     /** The part of {@link GossipDriver} that looks up members and handles the received messages. */
@@ -50,21 +50,21 @@ public final class Delivery {
         /** Returns the nanoseconds by which overload delays gossip; see {@link Membership#overloadDelay}. */
         long overloadDelay();
 
-        /** Takes a message that has come straight from its sender. */
+        /** Handles a SWIM message that has come straight from its sender, without a helper. */
         void direct(Contact from, Message message);
 
-        /** Takes a message that a helper has passed on. It proves nothing about its sender's address or mesh key. */
+        /** Handles a SWIM message that a helper passed on. It proves nothing about the sender's address or mesh key. */
         void forwarded(Contact from, Message message);
 
-        /** Notes that this run has repeated its request for a session; see {@link GossipIo.Receiver#waiting}. */
+        /** Notes that {@code from} has repeated its request for a session, perhaps because this node is too slow. */
         default void waiting(Contact from) {}
     }
 
     /**
-     * The receiver of a message.
+     * The member to which a frame is sent, and the paths that the frame may take.
      *
-     * @param direct where packets for it go; empty if there is no direct path
-     * @param copies whether helpers may get copies of a message that goes directly
+     * @param direct the address for packets to the member; empty if there is no direct path
+     * @param copies whether helpers may get copies of a frame that goes directly
      */
     private record To(Contact member, Optional<Contact> direct, boolean copies) {}
 
@@ -85,7 +85,7 @@ public final class Delivery {
                 : null;
     }
 
-    /** Opens the sockets. Then runs {@code join} on the gossip thread. */
+    /** Opens the gossip sockets. Then runs {@code join}, which contacts the seeds, on the gossip thread. */
     void start(Runnable join) throws MembershipException {
         io.open(new Inbox());
         io.execute(() -> {
@@ -96,7 +96,7 @@ public final class Delivery {
         });
     }
 
-    /** Sends a SWIM message to the address in a member's record. Returns the number of bytes sent directly. */
+    /** Sends a SWIM message to a member, also through helpers if needed. Returns the number of bytes sent directly. */
     int gossip(Contact member, Message message) {
         return send(recorded(member), message, message instanceof Message.Ping ? Attempt.FIRST : Attempt.REPLY);
     }
@@ -111,12 +111,12 @@ public final class Delivery {
         addressing.signed(advert).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
     }
 
-    /** Sends a frame to the member with this boot id, through helpers if needed; see {@code Messenger.send}. */
+    /** Sends a frame to the member with this boot id, through helpers if needed. An unknown boot id gets nothing. */
     public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
         io.execute(() -> addressOf(boot).ifPresent(member -> send(recorded(member), type, payload, attempt)));
     }
 
-    /** Sends a frame to the address that the member has signed; see {@code Messenger.sendDirectly}. */
+    /** Sends a frame to the address that the member has signed. It takes a detour only if no direct path exists. */
     public void sendDirectly(Advertisement advert, FrameType type, byte[] payload) {
         io.execute(() -> send(signed(advert), type, payload, Attempt.REPLY));
     }
@@ -154,12 +154,15 @@ public final class Delivery {
         return bytes;
     }
 
-    /** The public gossip address in a member's record. */
+    /** Returns the public gossip address of the member with this boot id, or nothing if there is no such member. */
     private Optional<Contact> addressOf(long boot) {
         return Optional.ofNullable(gossip.member(boot)).map(Member::contact);
     }
 
-    /** Returns a member's advertisement. Decodes it ahead of the next snapshot if the member's path depends on it. */
+    /**
+     * Returns the advertisement of the member with this boot id, from the last membership snapshot. For a newer member
+     * it decodes the advertisement at once, if {@link Addressing} needs it to find a path.
+     */
     private Optional<Advertisement> runOf(long boot) {
         return gossip.reported(boot)
                 .or(() -> Optional.ofNullable(gossip.member(boot))

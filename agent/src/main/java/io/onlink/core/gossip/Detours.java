@@ -39,20 +39,20 @@ import org.jspecify.annotations.Nullable;
 public final class Detours {
     static final long PATIENCE = Attempt.PATIENCE.toNanos();
 
-    /** After this many nanoseconds, an unanswered request or a directly heard frame counts as forgotten. */
+    /** For how many nanoseconds an unanswered request or a directly heard frame bears on the choice of a detour. */
     private static final long FORGOTTEN = TimeUnit.SECONDS.toNanos(12);
 
     static final long LIFETIME = TimeUnit.SECONDS.toNanos(30);
 
     private static final int HEADER_BYTES = 16;
 
-    /** Flag: the frame comes from the helper. */
+    /** A flag in a detour frame's header: the helper has passed the frame on, so it is at its final receiver. */
     private static final int PASSED_ON = 1;
 
-    /** Flag: the sender needs the detour, because it has no direct path or has got no answer on that path. */
+    /** A flag in a detour frame's header: the sender has no working direct path, so answers should use the helper. */
     private static final int NEEDED = 2;
 
-    /** The maximum number of helpers in {@link #direct}. {@link #MAX_KNOWN} limits the other two maps. */
+    /** How many of the members that were last heard directly are remembered as possible helpers. */
     private static final int MAX_DIRECT = 16;
 
     private static final int MAX_KNOWN = 1024;
@@ -66,43 +66,50 @@ public final class Detours {
             FrameType.RECEIPT,
             FrameType.FALLBACK);
 
-    /** The frame types that take a detour only without a direct path. The helper needs {@code KNOWS_SHARED_NAT}. */
+    /**
+     * The frame types that take a detour only if no direct path exists. Only helpers that advertise {@code
+     * KNOWS_SHARED_NAT} pass them on.
+     */
     private static final Set<FrameType> WITHOUT_PATH = EnumSet.of(FrameType.SUBNET_ACK, FrameType.UNANSWERED);
 
-    /** A helper that has passed on a frame within this many nanoseconds is probably still alive. */
+    /** A helper that has passed on a frame within this many nanoseconds is probably still alive, and is used again. */
     private static final long RECENT = TimeUnit.SECONDS.toNanos(2);
 
     private final LongSupplier clock;
     private final RandomGenerator random;
     private final Members members;
 
-    /** When each possible helper was last heard directly, by boot id. The most recent entry is last. */
+    /** When each possible helper was last heard directly, in nanoseconds, by boot id. The latest entry is last. */
     private final Map<Long, Long> direct = new LinkedHashMap<>();
 
-    /** When the first request was sent to each member since that member was last heard, by boot id. */
+    /** When the first unanswered request went to each member, in nanoseconds, by boot id. Long waits start detours. */
     private final Map<Long, Long> waitingSince = new LinkedHashMap<>();
 
-    /** The last helper that worked for each member. */
+    /** The helper through which each member's frames last came, by the member's boot id. Frames to it use it too. */
     private final Map<Long, Detour> known = new LinkedHashMap<>();
 
-    /** The last detour to a member that is not heard directly. Detours after a mere lost packet do not count. */
+    /** The latest detour from a member that is not heard directly. Its helper is tried for other unheard members. */
     private @Nullable Detour latest;
 
     private record Detour(long member, long helper, long at) {}
 
     /** Lets {@link Detours} look up members, send frames, and deliver the frames that arrive. */
     public interface Members {
-        /** Returns where packets for this member go. Null if it has no direct path or lacks {@code DETOURS}. */
+        /**
+         * Returns the address of the member with this boot id; null if it has no direct path or supports no detours.
+         */
         @Nullable
         Contact helper(long boot);
 
-        /** Returns the boot id of a random live member, or 0 if there is none. */
+        /** Returns the boot id of a random live member, to try as a helper, or 0 if there is none. */
         long any(RandomGenerator random);
 
-        /** Sends a {@link FrameType#DETOUR}. */
+        /** Sends {@code frame} straight to the address {@code to}, as the payload of a {@link FrameType#DETOUR}. */
         void send(Contact to, byte[] frame);
 
-        /** Takes a frame that a helper has passed on. Returns false if it is malformed. */
+        /**
+         * Handles a frame for this node that a helper passed on from {@code from}. Returns false if it is malformed.
+         */
         boolean deliver(Contact from, FrameType type, byte[] payload);
     }
 
@@ -135,7 +142,7 @@ public final class Detours {
     /**
      * Sends a frame through a helper because no direct path exists, and through up to three if an answer is overdue.
      *
-     * @param candidates the members with a path to both ends, the best first. Random members would mostly have none
+     * @param candidates the boot ids of the members that reach both ends, the best first. Random members mostly do not
      */
     void sendWithoutPath(Contact to, FrameType type, Supplier<byte[]> payload, Attempt attempt, List<Long> candidates) {
         if (to.boot() == 0 || candidates.isEmpty() || !mayPass(type)) {
@@ -161,7 +168,7 @@ public final class Detours {
         return PASSABLE.contains(type) || WITHOUT_PATH.contains(type);
     }
 
-    /** Notes when a request is sent to this member. Returns whether an earlier request is still unanswered. */
+    /** Notes a frame sent to the member with this boot id. Returns whether it is a request after an unanswered one. */
     private boolean isUnanswered(long boot, Attempt attempt) {
         long now = clock.getAsLong();
         boolean question = attempt != Attempt.REPLY;
@@ -191,8 +198,8 @@ public final class Detours {
     }
 
     /**
-     * Returns the helper that gets a copy of each frame for this member, if any. A member that is not heard directly
-     * gets the {@link #latest} helper: a node that needs one detour may need more, and most frames are never repeated.
+     * Returns the boot id of the helper, if any, that gets a copy of each frame for the member {@code boot}. A member
+     * that is not heard directly gets another member's helper: more paths may be broken, and most frames are sent once.
      */
     private Set<Long> inUse(long boot) {
         Detour detour = known.get(boot);
@@ -204,7 +211,10 @@ public final class Detours {
         return detour != null && clock.getAsLong() - detour.at < LIFETIME;
     }
 
-    /** Returns the helpers to try: the last that worked, one that this node hears directly, and a random member. */
+    /**
+     * Returns the boot ids of the helpers to try for a member that does not answer: the last helper that worked, a
+     * member that this node hears directly, and a random member.
+     */
     private Set<Long> toTry(long boot) {
         Set<Long> helpers = new LinkedHashSet<>();
         Optional.ofNullable(known.getOrDefault(boot, latest)).ifPresent(detour -> helpers.add(detour.helper));
@@ -218,7 +228,7 @@ public final class Detours {
         return helpers;
     }
 
-    /** Forwards the payload of a {@link FrameType#DETOUR}, or delivers it here. Returns false if it is malformed. */
+    /** Handles a detour frame: passes it on as its helper, or delivers it here. Returns false if it is malformed. */
     public boolean receive(Contact from, byte[] frame) {
         if (frame.length < HEADER_BYTES) {
             return false;

@@ -19,8 +19,8 @@ final class EarlierRuns {
     private EarlierRuns() {}
 
     /**
-     * Returns the boot ids of the replaced runs. {@code self} is this node's advertisement, including its node key, and
-     * {@code here} is its address.
+     * Returns the boot ids of the members that a later run of the same host has replaced. That later run may be this
+     * node: {@code self} is its advertisement, including its node key, and {@code here} is its gossip address.
      */
     static List<Long> among(Collection<GossipMember> members, Advertisement self, Contact here) {
         Map<Contact, List<GossipMember>> byAddress = new HashMap<>();
@@ -46,8 +46,8 @@ final class EarlierRuns {
     }
 
     /**
-     * Returns whether {@code later} replaces {@code run}. A later run that has lost its seniority takes it over from
-     * the earlier run, so the earlier run stays until then.
+     * Returns whether {@code later} comes from a later start of the same host, and so ends {@code run}. If the later
+     * run has lost its seniority, the earlier run stays until the later run has taken the seniority over from it.
      */
     private static boolean ends(Advertisement later, GossipMember run) {
         Advertisement earlier = run.advertisement;

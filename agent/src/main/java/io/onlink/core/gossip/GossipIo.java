@@ -24,7 +24,7 @@ public interface GossipIo {
     interface Receiver {
         void message(Contact from, Message message);
 
-        /** Takes the payload of a {@link FrameType#DETOUR}. Returns false if it is malformed. */
+        /** Handles a detour frame, for which this node is helper or receiver. Returns false if it is malformed. */
         default boolean detour(Contact from, byte[] payload) {
             return true;
         }
@@ -32,19 +32,19 @@ public interface GossipIo {
         /** Notes that a frame other than a SWIM message has come straight from this run. */
         default void heard(Contact from) {}
 
-        /** Notes that this run has repeated its request for a session, so the last answer was lost or late. */
+        /** Notes that {@code from} has repeated its request for a session, so this node's answer was lost or late. */
         default void waiting(Contact from) {}
     }
 
-    /** A task that has not run yet. */
+    /** A task that {@link #schedule} will run later, unless it is cancelled. */
     interface Timer {
         void cancel();
     }
 
-    /** The result of trying to connect to a host's gossip port. */
+    /** How a liveness probe, which is a TCP connection attempt to a host's gossip port, has ended. */
     enum Answer {
         ACCEPTED_OR_REFUSED,
-        /** The attempt has failed locally, for example without a route, so it says nothing about the peer. */
+        /** The liveness probe has failed on this host, such as without a route, so it says nothing about the peer. */
         NOT_SENT
     }
 
@@ -52,7 +52,7 @@ public interface GossipIo {
     long now();
 
     /**
-     * Opens the sockets.
+     * Opens the UDP and TCP sockets of gossip. {@code receiver} gets the messages that arrive on them.
      *
      * @throws MembershipException if the port is taken or the address is not this host's
      */
@@ -63,13 +63,13 @@ public interface GossipIo {
 
     Timer schedule(Runnable task, long nanos);
 
-    /** Sends a message and returns its length in bytes. Packets can be lost. */
+    /** Sends a SWIM message straight to {@code to}, and returns its length in bytes. The message can be lost. */
     int send(Contact to, Message message);
 
-    /** Sends a message of another type than {@link FrameType#MEMBERSHIP}. It can be lost. */
+    /** Sends a frame other than a SWIM message straight to {@code to}. The frame can be lost. */
     default void send(Contact to, FrameType type, byte[] payload) {}
 
-    /** Hands a frame that came by a detour to the receiver of its type. Returns false if it is malformed. */
+    /** Hands a frame that came by a detour to the handler registered for {@code type}. Returns false if malformed. */
     default boolean deliver(Contact from, FrameType type, byte[] payload) {
         return true;
     }
@@ -90,10 +90,10 @@ public interface GossipIo {
         return AdvertisementCodec.encode(self);
     }
 
-    /** Sets the addresses where members are expected. A packet from there with an unknown key gets a warning. */
+    /** Sets the addresses of seeds and members. A packet from there with an unknown mesh key is logged as a warning. */
     default void expect(Predicate<InetAddress> addresses) {}
 
-    /** Sets which runs, by boot id, cannot accept connections, and so must open them to get long messages. */
+    /** Sets which runs, by boot id, accept no TCP connection, and so are asked to open one to get a long frame. */
     default void callsBack(LongPredicate boots) {}
 
     void close();
@@ -103,6 +103,6 @@ public interface GossipIo {
         return 0;
     }
 
-    /** Delays repeated handshakes, because this process gets too little CPU time. In nanoseconds; 0 ends the delay. */
+    /** Delays repeated session handshakes by {@code delay} nanoseconds, as this process lacks CPU time. 0 ends that. */
     default void overloaded(long delay) {}
 }

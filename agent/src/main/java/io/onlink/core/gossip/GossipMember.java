@@ -13,24 +13,24 @@ import java.util.Properties;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A member in the form of Atomix, with its decoded advertisement. */
+/** SWIM's record of a member and its decoded advertisement, in the type that Atomix's membership service holds. */
 final class GossipMember extends Member {
     private static final Properties NO_PROPERTIES = new Properties();
 
     final io.onlink.core.gossip.swim.Member held;
 
-    /** The decoded advertisement, or null if it cannot be decoded. {@link #malformed} then has the reason. */
+    /** The member's advertisement, or null if its bytes cannot be decoded. {@link #malformed} then has the reason. */
     final @Nullable Advertisement advertisement;
 
     final String malformed;
 
-    /** Whether this member has been a suspect ever since this node learned of it. */
+    /** Whether this member has been a suspect ever since this node learned of it, so its run may have ended already. */
     final boolean alwaysSuspected;
 
     /** The cached hash code. Atomix would compute it from all fields, for each member in each snapshot. */
     private final int hash;
 
-    /** The cached result of {@link #isSigned}, or null before the first call. */
+    /** Whether a node key has signed this member's advertisement, or null until that is first checked. */
     private @Nullable Boolean signed;
 
     private GossipMember(
@@ -46,12 +46,15 @@ final class GossipMember extends Member {
         this.hash = super.hashCode();
     }
 
-    /** Converts SWIM's record of a member. Reuses {@code before}, or its decoded advertisement, if unchanged. */
+    /** Decodes SWIM's record of a member. Reuses what is unchanged in {@code before}, the member's previous result. */
     static GossipMember of(io.onlink.core.gossip.swim.Member held, @Nullable GossipMember before) {
         return of(held, before, UnaryOperator.identity());
     }
 
-    /** Converts SWIM's record of a member, and applies {@code localize} if the advertisement is new. */
+    /**
+     * Decodes SWIM's record of a member, and reuses what is unchanged in {@code before}, the member's previous result.
+     * {@code localize} gives a new advertisement the node IP at which this host reaches the member.
+     */
     static GossipMember of(
             io.onlink.core.gossip.swim.Member held,
             @Nullable GossipMember before,
@@ -96,7 +99,7 @@ final class GossipMember extends Member {
         return signed;
     }
 
-    /** Returns the Atomix address, whose host name has the boot id: {@code 172.16.165.33~00c0ffee00c0ffee}. */
+    /** Converts a contact to an Atomix address. Its host includes the boot id: {@code 192.0.2.1~00c0ffee00c0ffee}. */
     static Address address(Contact contact) {
         return Address.from(contact.ip() + "~" + id(contact.boot()).id(), contact.port());
     }

@@ -34,7 +34,7 @@ public record GossipSettings(
         return new Contact(bind.equals(Ipv4.ANY) ? self.nodeIp() : bind, port, self.boot());
     }
 
-    /** Returns the address in this node's member record: its public address if it has one, else {@link #endpoint}. */
+    /** Returns the gossip address that other members learn: the public address behind NAT, else {@link #endpoint}. */
     public Contact advertised() {
         return site().nat()
                 .map(nat -> new Contact(nat.publicIp(), port, self.boot()))

@@ -17,10 +17,10 @@ public final class Hearing {
     private final LongSupplier responseTimeout;
     private long heardAt;
 
-    /** The two nodes that were heard last, the latest first. */
+    /** The two nodes that were heard last, the latest first. A liveness probe to one shows if this host is cut off. */
     private List<Contact> latest = List.of();
 
-    /** Both suppliers count nanoseconds, and the clock is monotonic. */
+    /** {@code clock} is monotonic. {@code responseTimeout} says how long an ack may take. Both count nanoseconds. */
     public Hearing(LongSupplier clock, LongSupplier responseTimeout) {
         this.clock = clock;
         this.responseTimeout = responseTimeout;
@@ -45,12 +45,12 @@ public final class Hearing {
         return heardAt - time > 0;
     }
 
-    /** Whether no node has been heard for so long that this host is probably cut off. */
+    /** Returns whether no other host has been heard for 5 s, so that this host is probably cut off. */
     public boolean hearsNobody() {
         return clock.getAsLong() - heardAt > CUT_OFF_AFTER;
     }
 
-    /** Returns the most recently heard node other than {@code node}. */
+    /** Returns the node heard last, other than {@code node}. A liveness probe to it shows if this host is cut off. */
     public Optional<Contact> latestBesides(Contact node) {
         return latest.stream().filter(other -> !other.equals(node)).findFirst();
     }

@@ -15,7 +15,7 @@ import java.util.Set;
  */
 public interface Membership extends AutoCloseable {
     /**
-     * Opens the sockets and joins. Returns when the sockets are bound, whether or not another node answers.
+     * Opens the gossip sockets and joins the mesh. Returns when they are bound, whether or not another node answers.
      *
      * @throws MembershipException if the port is taken or the address is not this host's, with what to do
      */
@@ -27,7 +27,7 @@ public interface Membership extends AutoCloseable {
     /** Returns the seeds' addresses as last resolved, including this node's if it is a seed. Makes no DNS lookup. */
     Set<Ipv4> seeds();
 
-    /** Replaces the seeds that were found at run time. They add to the configured seeds, and may include this node. */
+    /** Replaces the seeds found at run time, as in Kubernetes. They add to configured ones, and may be this node. */
     default void discovered(Set<Ipv4> seeds) {}
 
     /** Returns whether gossip knows another member, or knows that there is none. */
@@ -58,12 +58,12 @@ public interface Membership extends AutoCloseable {
         return false;
     }
 
-    /** Returns how much longer each step of gossip takes because this host is overloaded, in nanoseconds: 0 to 4 s. */
+    /** Returns the nanoseconds that gossip adds to its intervals because this host lacks CPU time: 0 to 4 s. */
     default long overloadDelay() {
         return 0;
     }
 
-    /** Returns how much longer agreeing on a change takes while this host is overloaded, in nanoseconds: 0 to 60 s. */
+    /** Returns the extra nanoseconds, 0 to 60 s, that an overloaded host waits for members to agree, as on a subnet. */
     default long agreementDelay() {
         return 15 * overloadDelay();
     }
@@ -80,7 +80,7 @@ public interface Membership extends AutoCloseable {
     /** Sends a frame to the address that a member has signed. The frame can be lost. */
     default void send(Advertisement to, FrameType type, byte[] payload) {}
 
-    /** Sends the record of {@code member} to the member {@code to} at once. The message can be lost. */
+    /** Sends what gossip knows of {@code member} to {@code to} at once, ahead of the gossip rounds. It can be lost. */
     default void introduce(Advertisement member, Advertisement to) {}
 
     /** Sends a ping straight to the peer. A missing answer raises no suspicion; see {@link #unansweredPings}. */
@@ -91,7 +91,7 @@ public interface Membership extends AutoCloseable {
         return 0;
     }
 
-    /** Returns the address from which the gossip of the run with this boot id has come in the last 25 s. */
+    /** Returns the source IP address of the latest packet from the run with this boot id, if one came within 25 s. */
     default Optional<Ipv4> sourceOf(long boot) {
         return Optional.empty();
     }
@@ -99,7 +99,7 @@ public interface Membership extends AutoCloseable {
     /** Announces to every member that this node leaves. Returns when that is sent, after 1 s at most. */
     void leave();
 
-    /** Closes the sockets and ends the threads, without an announcement. */
+    /** Closes the gossip sockets and ends their threads. It announces no leave, so peers keep this host's routes. */
     @Override
     void close();
 
@@ -112,7 +112,7 @@ public interface Membership extends AutoCloseable {
          */
         void gossip(MembershipSnapshot snapshot, long eventAt);
 
-        /** A message has come directly from the run with this boot id, sealed with one of the present keys. */
+        /** Notes that a message, sealed under a current mesh key, came straight from this address and boot id. */
         default void heard(Ipv4 address, long boot) {}
 
         /** Receives a claim that its agent has confirmed as its own, after a call of {@link Membership#confirm}. */

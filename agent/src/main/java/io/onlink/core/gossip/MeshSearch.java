@@ -27,8 +27,8 @@ final class MeshSearch {
     static final int REJOIN_SECONDS = 30;
 
     /**
-     * How many addresses from the previous run are tried at first. If hosts that boot together tried all addresses,
-     * each pair would exchange its member lists.
+     * How many of the previous run's members get a join attempt in the first second. If hosts that boot together tried
+     * all addresses, each pair would exchange its member lists.
      */
     static final int FIRST_PLACES = 3;
 
@@ -41,19 +41,19 @@ final class MeshSearch {
     private final Runnable report;
     private Supplier<List<Contact>> seedAddresses = List::of;
 
-    /** The addresses where the previous run knew members. The list is emptied once the member list is complete. */
+    /** Where the previous run knew members. They are tried like seeds until this node has a complete member list. */
     private List<Contact> rejoin = List.of();
 
-    /** How many addresses of {@link #rejoin} are being tried. */
+    /** How many addresses of the previous run's members get join attempts at present. It doubles each second. */
     private int tried = FIRST_PLACES;
 
-    /** A copy of {@link #rejoin} with neighbours' private addresses, as their public addresses may be placeholders. */
+    /** The addresses of the previous run's members, with the private address for those in this host's network. */
     private volatile List<Contact> rejoinDirectly = List.of();
 
-    /** Whether this node still waits for a member of the previous run. */
+    /** Whether this node still waits for a member of its previous run, and so does not start a mesh of its own. */
     private boolean rejoining;
 
-    /** The cached {@link #expectedAddresses}. {@link #update} clears it, and a stranger's packet fills it again. */
+    /** The addresses of seeds and members, cached to decide if a packet with an unknown key gets a warning, or null. */
     private @Nullable Set<InetAddress> expected;
 
     /** {@code step} calls {@link Swim} with the time, and sends its messages. {@code report} publishes a snapshot. */
@@ -74,7 +74,7 @@ final class MeshSearch {
         this.report = report;
     }
 
-    /** Starts the search. {@code discovered} gives the seeds, and {@code remembered} has the previous run's peers. */
+    /** Starts to contact the seeds that {@code discovered} gives, and the previous run's peers, {@code remembered}. */
     void start(Supplier<List<Contact>> discovered, List<Advertisement> remembered, RandomGenerator random) {
         seedAddresses = discovered;
         io.expect(this::expects);
@@ -96,7 +96,10 @@ final class MeshSearch {
         }
     }
 
-    /** Updates the search before each snapshot. Returns whether this node has no seed or member to wait for. */
+    /**
+     * Stops trying the previous run's members once the member list is complete. Returns whether this node has no other
+     * seed or member to wait for, and so is a mesh of its own. Call it before each membership snapshot.
+     */
     boolean update() {
         expected = null;
         if (swim.complete() && !rejoin.isEmpty()) {
@@ -117,7 +120,7 @@ final class MeshSearch {
         report.run();
     }
 
-    /** Returns where this node looks for the mesh; see {@link Membership#places}. Any thread may call this. */
+    /** Returns where this node looks for the mesh: seeds, and where it last knew members. Any thread may call this. */
     List<Contact> places() {
         return Stream.of(seeds.endpoints(), rejoinDirectly, rejoinPlaces.latest())
                 .flatMap(Collection::stream)
@@ -132,7 +135,7 @@ final class MeshSearch {
         step.accept(now -> swim.seeds(now, places));
     }
 
-    /** Doubles the number of tried addresses each second, until all of {@link #rejoin} are tried. */
+    /** Doubles each second the number of the previous run's members that get join attempts, until all get them. */
     private void tryMorePlacesLater() {
         if (tried < rejoin.size()) {
             var unused = io.schedule(
@@ -145,7 +148,7 @@ final class MeshSearch {
         }
     }
 
-    /** Resolves the seeds that are names, again and again. */
+    /** Looks up the seeds that are DNS names if that is due, and schedules its own next call. */
     private void resolveSeeds() {
         if (!seeds.hasNames()) {
             return;
@@ -162,8 +165,8 @@ final class MeshSearch {
     }
 
     /**
-     * Returns the addresses where members should be. They include the seeds and the previous run's members, because a
-     * new run has heard no member yet, and its mesh key may differ from theirs.
+     * Returns the addresses from which a packet with an unknown mesh key gets a warning: those of members, seeds and
+     * the previous run's members. A new run has heard no member yet, and its mesh key may differ from theirs.
      */
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();

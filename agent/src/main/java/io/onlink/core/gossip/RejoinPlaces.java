@@ -23,20 +23,20 @@ import java.util.stream.Stream;
  * attempts to rejoin, and a split between lasting hosts would need hours to heal.
  */
 public final class RejoinPlaces {
-    /** The maximum number of addresses of the previous run that are tried like seeds. */
+    /** How many addresses of the previous run's members are tried like seeds after a restart, at most. */
     static final int MAX_FIRST = 50;
 
-    /** The limit on tried addresses times members. Each address answers with all members, so large meshes try fewer. */
+    /** The most member records that a restart may fetch. Each address tried sends all, so large meshes try fewer. */
     private static final int MAX_RECORDS = 10_000;
 
-    /** How many addresses of lost short-lived members are kept: enough to heal a split among such hosts alone. */
+    /** How many lost short-lived members stay rejoin targets: enough to heal a split among such hosts alone. */
     static final int MAX_EPHEMERAL = 8;
 
     private final Swim swim;
     private final RejoinStore store;
     private final Addressing addressing;
 
-    /** Where short-lived members were lost. The latest is last. */
+    /** The addresses of lost short-lived members, the latest last. Only the last few stay rejoin targets. */
     private final Set<Contact> ephemeral = new LinkedHashSet<>();
 
     private volatile List<Contact> latest = List.of();
@@ -47,7 +47,7 @@ public final class RejoinPlaces {
         this.store = store;
     }
 
-    /** Gives the addresses of the previous run to the protocol, and returns those to try first. */
+    /** Makes the stored addresses and the previous run's {@code peers} rejoin targets. Returns those to try first. */
     List<Contact> restore(List<Advertisement> peers, long now, RandomGenerator random) {
         List<Contact> ofPeers = peers.stream().map(RejoinPlaces::of).toList();
         List<Contact> stored = store.last();
@@ -107,7 +107,7 @@ public final class RejoinPlaces {
         store.keep(all.stream().filter(place -> !ephemeral.contains(place)).toList());
     }
 
-    /** Returns the last {@link #MAX_FIRST} rejoin targets, ending with the latest losses. Any thread may call this. */
+    /** Returns up to 50 addresses of present and lost members, the latest losses last. Any thread may call this. */
     List<Contact> latest() {
         return latest;
     }

@@ -9,9 +9,9 @@ import java.util.List;
  */
 public interface RejoinStore {
 
-    /** The addresses that the previous run has kept. */
+    /** Returns the gossip addresses of members that the agent's previous run has stored. */
     List<Contact> last();
 
-    /** Replaces the kept addresses. Does not block. */
+    /** Replaces the stored gossip addresses, which the agent's next run will contact. Does not block. */
     void keep(List<Contact> members);
 }

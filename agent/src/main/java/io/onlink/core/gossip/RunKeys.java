@@ -5,7 +5,7 @@ import io.onlink.core.gossip.swim.Bytes;
 import java.util.random.RandomGenerator;
 
 /**
- * The secrets of one run.
+ * The secrets with which one run signs its advertisements and proves its leave.
  *
  * @param leaveToken a random secret that the run reveals when it leaves, to prove that the leave is its own
  */
@@ -21,7 +21,7 @@ public record RunKeys(NodeKeyPair node, Bytes leaveToken) {
         return Bytes.of(token);
     }
 
-    /** Returns the boot id, a hash of node key and leave token. A signed boot id thus vouches for the token too. */
+    /** Returns this run's boot id, a hash of node key and leave token. Signing the boot id vouches for the token. */
     public long boot() {
         return node.key().bootOf(leaveToken.toArray());
     }

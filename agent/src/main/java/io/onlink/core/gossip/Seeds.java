@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * seeds' addresses to find out that it is isolated.
  */
 final class Seeds {
-    /** Maximum number of addresses used for one name. */
+    /** The maximum number of IP addresses that are used for a seed that is given as a DNS name. */
     static final int MAX_ADDRESSES = 16;
 
     /** Resolves a DNS name. May block. */
@@ -49,26 +49,26 @@ final class Seeds {
     private final Worker resolver = new Worker("onlink-resolver");
     private final AtomicBoolean resolving = new AtomicBoolean();
 
-    /** Seeds without an address at the last lookup. Used by the resolver thread only. */
+    /** The seeds whose last DNS lookup failed, kept so that each is logged once. Only the resolver thread uses it. */
     private final Set<Seed> unresolved = new HashSet<>();
 
-    /** The last successful lookup of each seed. Used by the resolver thread only. */
+    /** Each seed's addresses from its last good DNS lookup, used if one fails. Only the resolver thread uses it. */
     private final Map<Seed, List<Ipv4>> answers = new HashMap<>();
 
     private volatile Set<Contact> endpoints = Set.of();
 
-    /** Whether this node is a seed. {@link #endpoints} does not contain it. */
+    /** Whether one of the configured seeds is this node itself. */
     private volatile boolean selfIsSeed;
 
     private volatile boolean allResolved;
     private volatile Set<Ipv4> named = Set.of();
 
-    /** Seeds that were found at run time, without this node. */
+    /** The seeds that were found at run time, such as Kubernetes nodes, except this node. */
     private volatile Set<Contact> discovered = Set.of();
 
     private volatile boolean awaitsDiscovery;
 
-    /** When the next DNS lookup is due. Only the gossip thread uses this field and {@link #backoff}. */
+    /** When the seeds' next DNS lookup is due, in nanoseconds. Only the gossip thread uses it and {@link #backoff}. */
     private long nextLookupAt;
 
     private long backoff = MIN_BACKOFF_NANOS;
@@ -77,7 +77,7 @@ final class Seeds {
         this(seeds, self, self.ip(), lookup);
     }
 
-    /** Creates the seed list of a node that also recognizes itself by the address {@code publicIp}. */
+    /** Creates the seed list. A seed at {@code self}, or at {@code publicIp} on the same port, counts as this node. */
     Seeds(List<Seed> seeds, Contact self, Ipv4 publicIp, Lookup lookup) {
         this.publicIp = publicIp;
         this.lookup = lookup;
@@ -99,7 +99,7 @@ final class Seeds {
                 && (loopback || seed.ip().equals(self.ip()) || seed.ip().equals(publicIp));
     }
 
-    /** The known addresses of all seeds except this node. */
+    /** Returns the gossip addresses of the configured and the discovered seeds, except this node. */
     Set<Contact> endpoints() {
         return discovered.isEmpty()
                 ? endpoints
@@ -110,7 +110,7 @@ final class Seeds {
         awaitsDiscovery = true;
     }
 
-    /** Replaces the seeds that were found at run time. They are assumed to use this node's gossip port. */
+    /** Replaces the seeds found at run time, such as Kubernetes nodes. They must use this node's gossip port. */
     void discovered(Set<Ipv4> addresses) {
         discovered = addresses.stream()
                 .map(address -> new Contact(address, self.port(), 0))
@@ -128,12 +128,12 @@ final class Seeds {
         return addresses;
     }
 
-    /** The addresses of the seeds that are DNS names. */
+    /** Returns the IP addresses to which the seeds that are given as DNS names were last resolved. */
     Set<Ipv4> named() {
         return named;
     }
 
-    /** Whether there is no other seed to wait for. */
+    /** Returns whether this node has no seed but itself, and no DNS lookup or discovery may still find another. */
     boolean onlySelf() {
         return allResolved && !awaitsDiscovery && endpoints().isEmpty();
     }
@@ -144,11 +144,11 @@ final class Seeds {
     }
 
     /**
-     * Starts a lookup if it is due. Returns at once.
+     * Starts a DNS lookup of the seeds' names if it is due. Returns at once.
      *
      * @param alone whether this node knows no other member; lookups are then more frequent
      * @param changed called on the resolver thread if the addresses have changed
-     * @return time until the next call, in nanoseconds
+     * @return the nanoseconds after which to call this method again
      */
     long refresh(long now, boolean alone, Runnable changed) {
         if (now - nextLookupAt >= 0 && resolving.compareAndSet(false, true)) {

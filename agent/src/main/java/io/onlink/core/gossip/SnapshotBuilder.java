@@ -22,10 +22,11 @@ final class SnapshotBuilder {
     private SnapshotBuilder() {}
 
     /**
-     * Builds a snapshot without this node. It may contain several agents with the same name; {@code core.mesh} decides
-     * between them.
+     * Builds the snapshot of the other members that gossip hands to the loop. It may contain several agents with the
+     * same name; {@code core.mesh} decides between them.
      *
-     * @param left the tokens of the members that have left, by boot id
+     * @param left the hexadecimal secrets with which departed members have proven their leave, by boot id
+     * @param complete whether this node has received a complete member list, or has nobody to ask
      * @param before the live members of the last snapshot. Their order saves most of the sorting
      */
     static MembershipSnapshot of(

@@ -37,7 +37,7 @@ public final class Sockets {
         }
     }
 
-    /** A socket for an outbound connection. */
+    /** Creates an unconnected TCP socket whose packets routers may fragment. */
     public static NioSocketChannel outgoing() {
         try {
             SocketChannel channel = SocketChannel.open(StandardProtocolFamily.INET);
@@ -48,7 +48,7 @@ public final class Sockets {
         }
     }
 
-    /** A socket that accepts connections. */
+    /** Creates an unbound TCP server socket whose packets routers may fragment. */
     public static NioServerSocketChannel listening() {
         try {
             ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.INET);

@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Push/pull sync (memberlist's {@code pushPull}): two members compare their member lists and exchange the differences.
  *
- * <p>A sync has three messages. The initiator sends a {@link Message.Digest} with one hash for each bucket of its
- * {@link MemberList}. The other member answers with the {@link Message.Records} of the buckets that differ. The
- * initiator sends back the records that this answer lacked.
+ * <p>A sync has three messages. A {@link MemberList} is divided into 64 buckets by a hash of the boot id. The initiator
+ * sends a {@link Message.Digest} with one hash for each bucket. The other member answers with the {@link
+ * Message.Records} of the buckets that differ. The initiator sends back the records that this answer lacked.
  *
  * <p>A joining node starts with a sync. A later sync starts when an ack shows that the lists differ although gossip had
  * time to finish. So a lost message is repaired after the next ack.
  */
 final class AntiEntropy {
-    /** The maximum size of the member records in one message, in bytes. A larger answer is split. */
+    /** The most bytes of member records in one anti-entropy message. A larger answer is split. */
     static final int MAX_BYTES = 256 * 1024;
 
-    /** How many members get an answer per {@link Timing#SYNC_INTERVAL}. Each gets one, as it may be the full list. */
+    /** How many anti-entropy requests are answered in 500 ms, one for each member. An answer may be the full list. */
     static final int MAX_ANSWERED = 1024;
 
-    /** The upper limit of {@link #bucketCredit}: eight full member lists. */
+    /** The most buckets of the member list that other members may ask this node to send back: eight full lists. */
     private static final int MAX_CREDIT = 8 * MemberList.BUCKETS;
 
     private final MembershipRules membership;
@@ -34,14 +34,14 @@ final class AntiEntropy {
     private final Map<Long, Long> answeredAt = new LinkedHashMap<>();
 
     /**
-     * Buckets that this node may still send back to members that ask for them. Each digest it sends adds one full list, so
-     * unsolicited records cannot make it send more than it has asked for.
+     * How many buckets, or 64ths of the member list, this node may still send back on request. Each exchange that it
+     * starts adds one full list, so unsolicited records cannot make it send more than it has asked for.
      */
     private int bucketCredit;
 
     private boolean complete;
 
-    /** When the first answer to a sync arrived, or when a later answer last added members to the list. */
+    /** When anti-entropy got its first answer or last added members, in nanoseconds. 3 s later the list is complete. */
     private long lastGrowthAt = Timing.NEVER;
 
     private long lastSyncAt;
@@ -64,7 +64,7 @@ final class AntiEntropy {
         complete = true;
     }
 
-    /** Compares the member list's hash with the hash from an ack, and starts a sync if they differ for too long. */
+    /** Compares the member list's hash in an ack with this node's. Starts anti-entropy if they differ for too long. */
     void compareHash(long now, Contact other, long hash) {
         // In a mesh that starts all at once, no member has a complete list to send. Do not wait for one for ever.
         complete |= lastGrowthAt != Timing.NEVER
@@ -91,7 +91,7 @@ final class AntiEntropy {
         }
     }
 
-    /** Starts a sync, unless this node has started one within {@link Timing#SYNC_INTERVAL}. */
+    /** Starts anti-entropy with {@code other}, unless this node started it within 500 ms (longer under overload). */
     void sync(long now, Contact other) {
         if (now - lastSyncAt >= Timing.SYNC_INTERVAL + membership.health.overload.delay()) {
             lastSyncAt = now;
@@ -99,7 +99,7 @@ final class AntiEntropy {
         }
     }
 
-    /** Sends the first message of a sync, or a join attempt if no member is known at that address. */
+    /** Starts anti-entropy by sending the hashes of this node's member list. To a seed, that is the join attempt. */
     void sendDigest(Contact to) {
         long buckets = 0;
         List<Long> hashes = new ArrayList<>();
@@ -113,7 +113,7 @@ final class AntiEntropy {
         outbox.send(to, new Message.Digest(membership.self(), buckets, hashes));
     }
 
-    /** Handles the first message of a sync: adds its sender as a member, and sends it the buckets that differ. */
+    /** Answers the hashes that start anti-entropy: adds the sender as a member, and sends it the differing records. */
     void receiveDigest(long now, Contact from, Message.Digest digest) {
         if (digest.self().boot() != from.boot()) {
             return;
@@ -147,7 +147,10 @@ final class AntiEntropy {
         return answeredAt.size() < MAX_ANSWERED && answeredAt.putIfAbsent(boot, now) == null;
     }
 
-    /** Sends the buckets in {@code mask}, each within one message, so that each message can be answered alone. */
+    /**
+     * Sends the member records of the buckets, or 64ths of the member list, whose bits are set in {@code mask}. Each
+     * bucket stays within one message, so that each message can be answered alone.
+     */
     private void sendBuckets(long now, Contact to, long mask) {
         long messageMask = 0;
         int messageBytes = 0;
@@ -185,7 +188,10 @@ final class AntiEntropy {
         return bytes <= MAX_BYTES && members <= Message.MAX_MEMBERS;
     }
 
-    /** Sends an oversized bucket in parts, and asks for no answer. Only forged members make a bucket so large. */
+    /**
+     * Sends a bucket of the member list that exceeds one message, in parts that ask for no answer. {@code bit} is the
+     * bucket's bit in the mask of buckets. Only forged members make a bucket so large.
+     */
     private void sendLargeBucket(Contact to, long bit, List<Member> members) {
         int perMessage = MAX_BYTES / Member.MAX_SIZE;
         for (int from = 0; from < members.size(); from += perMessage) {
@@ -194,7 +200,7 @@ final class AntiEntropy {
         }
     }
 
-    /** Merges the records of a sync. If the sender asks for it, sends back the records that the sender lacks. */
+    /** Merges the member records of an anti-entropy message. If the sender asks, sends back the records it lacks. */
     void receiveRecords(long now, Contact from, Message.Records records) {
         int before = membership.members.size();
         // What a joining node learns from its first sync is known to all others: no need to broadcast it.
@@ -215,7 +221,7 @@ final class AntiEntropy {
         }
     }
 
-    /** Returns this node's records in the message's buckets that the message lacks, or has in an older version. */
+    /** Returns the member records that the sender lacks or has in an older version, in the part of the list it sent. */
     private List<Member> lackingElsewhere(long now, Message.Records records) {
         Map<Long, Member> theirs = new HashMap<>();
         records.members().forEach(member -> theirs.put(member.boot(), member));

@@ -10,22 +10,23 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Membership updates to send with pings, acks and gossip rounds, those sent least often first (SWIM section 4.1; memberlist's
- * {@code TransmitLimitedQueue}). The queue stores boot ids only: what is sent is what is known about the member at that time.
+ * The broadcasts that wait to be sent with pings, acks and gossip rounds, the least sent first (SWIM section 4.1;
+ * memberlist's {@code TransmitLimitedQueue}). The queue stores only boot ids, so a broadcast carries what is known
+ * about the member when it is sent.
  */
 final class BroadcastQueue {
-    /** The bytes left for updates in a datagram of 1400, after headers, encryption and the message's own fields. */
+    /** The bytes left for broadcasts in a 1400-byte datagram, after headers, encryption and the message's fields. */
     static final int MAX_BYTES = 1200;
 
-    /** An update is urgent until it has been sent this often: two gossip rounds. */
+    /** A broadcast is urgent, and so shortens the gossip interval, until it has been sent this often: two rounds. */
     private static final int URGENT_TRANSMITS = 2 * GossipRounds.FANOUT;
 
-    /** The upper bound of {@link #transmitLimit}, which is reached at 10,000 members. */
+    /** The most times that one broadcast is sent. The number grows with the mesh, up to this at 10,000 members. */
     private static final int MAX_TRANSMITS = 20;
 
     private final MemberList members;
 
-    /** At index n, the boot ids of the updates that were sent n times so far, the oldest first. */
+    /** At index n, the boot ids of the members whose broadcast has been sent n times so far, the oldest first. */
     private final List<Set<Long>> byTransmits = new ArrayList<>();
 
     private int size;
@@ -37,7 +38,7 @@ final class BroadcastQueue {
         }
     }
 
-    /** Queues the member's current record, in place of an earlier one. */
+    /** Queues a broadcast about the member with this boot id. It replaces an earlier broadcast about that member. */
     void add(long boot) {
         for (Set<Long> boots : byTransmits) {
             size -= boots.remove(boot) ? 1 : 0;
@@ -62,7 +63,7 @@ final class BroadcastQueue {
         return size == 0;
     }
 
-    /** Returns whether any queued update has been sent fewer than {@link #URGENT_TRANSMITS} times. */
+    /** Returns whether a queued broadcast has not yet had two gossip rounds, so the next round should come early. */
     boolean isUrgent() {
         for (int transmits = 0; transmits < URGENT_TRANSMITS; transmits++) {
             if (!byTransmits.get(transmits).isEmpty()) {
@@ -72,12 +73,12 @@ final class BroadcastQueue {
         return false;
     }
 
-    /** Returns how often to send each update: 4 log10(N + 1) times for N members, which reaches nearly all. */
+    /** Returns how often to send each broadcast: 4 log10(N + 1) times for N members, which reaches nearly all. */
     private int transmitLimit() {
         return Math.min(MAX_TRANSMITS, 4 * (int) Math.ceil(Math.log10(members.size() + 1)));
     }
 
-    /** Returns as many updates as fit into one datagram, and counts each of them as sent once more. */
+    /** Returns the broadcasts that fit into one datagram, the least sent first, and counts each as sent once more. */
     List<Member> take() {
         if (isEmpty()) {
             return List.of();

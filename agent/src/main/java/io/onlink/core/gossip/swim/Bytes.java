@@ -8,7 +8,7 @@ import java.util.Arrays;
 public final class Bytes {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
-    /** The length in bytes of a leave token, the secret that proves a leave, and of its {@link #commitment}. */
+    /** The length in bytes of a leave token, the secret that proves a leave, and of the token's public hash. */
     public static final int TOKEN_LENGTH = 16;
 
     private final byte[] content;
@@ -28,7 +28,7 @@ public final class Bytes {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
     }
 
-    /** A copy of the content. */
+    /** Returns a copy of these bytes. */
     public byte[] toArray() {
         return content.clone();
     }
@@ -37,14 +37,14 @@ public final class Bytes {
         return content.length;
     }
 
-    /** A hash of the content that is the same on every node. */
+    /** Returns a hash of these bytes that is the same on every node, so that members can compare their records. */
     long hash() {
         return hash;
     }
 
     /**
-     * Treats these bytes as a leave token, and returns its commitment: the first {@value #TOKEN_LENGTH} bytes of its
-     * SHA-256. Every member can check a token against the commitment, but cannot compute the token from it.
+     * Returns the public hash of this leave token, the secret that proves a member's leave: the first {@value
+     * #TOKEN_LENGTH} bytes of its SHA-256. Members can check a token against it, but cannot compute the token from it.
      */
     Bytes commitment() {
         try {

@@ -5,9 +5,8 @@ import io.onlink.base.inet.Ipv4;
 /**
  * The gossip address of a member, and which run of its agent is meant.
  *
- * @param ip address
- * @param port for datagrams and streams, 1 to 65535
- * @param boot boot id: a random number for each run of an agent; 0 for any run at this address
+ * @param port the UDP and TCP port of gossip, 1 to 65535
+ * @param boot the boot id of the run, or 0 for any run at this address
  */
 public record Contact(Ipv4 ip, int port, long boot) {
     /** Returns this address and port with the boot id 0, which stands for any run of the agent. */

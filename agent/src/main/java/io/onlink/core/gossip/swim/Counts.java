@@ -12,21 +12,23 @@ import java.util.function.LongConsumer;
  * the enum constants, in lower case, are metric labels.
  */
 public final class Counts {
-    /** What happened to a member. */
+    /** The changes of other members that the metrics count. */
     public enum Event {
-        /** The member changed its payload, which is its advertisement. */
+        /** Another member has changed its advertisement. */
         UPDATE,
-        /** The member refuted a suspicion. */
+        /** A suspect has refuted the suspicion, and counts as alive again. */
         REFUTE
     }
 
-    /** How a probe ended. */
+    /** The result of one SWIM probe, in which this node pings a member to check that its agent runs. */
     public enum Probe {
-        /** The target answered this node. */
+        /** The pinged member answered this node directly. */
         DIRECT,
-        /** The target answered a helper. */
+        /** The pinged member answered another member, which pinged it on this node's behalf. */
         INDIRECT,
-        /** The target answered neither this node nor a helper in time. */
+        /**
+         * The pinged member answered in time neither this node nor the members that pinged it on this node's behalf.
+         */
         TIMEOUT
     }
 
@@ -71,22 +73,21 @@ public final class Counts {
         (success ? successfulJoinAttempts : failedJoinAttempts).increment();
     }
 
-    /** Tells the listener the round-trip time, in nanoseconds, of a probe that needed only one ping. */
+    /** Reports to the metrics the round-trip time, in nanoseconds, of a ping that was answered without a repeat. */
     void roundTrip(long nanos) {
         roundTripListener.accept(nanos);
     }
 
-    /** Sets the listener that gets each measured round-trip time, in nanoseconds, on the gossip thread. */
+    /** Sets the listener that gets the round-trip times of SWIM's pings, in nanoseconds, on the gossip thread. */
     public void onRoundTrip(LongConsumer listener) {
         roundTripListener = listener;
     }
 
-    /** Counts a received message. */
     public void received(Message.Kind kind) {
         add(received, kind, 1);
     }
 
-    /** Counts a sent message and its size in bytes, before encryption and framing. */
+    /** Counts a sent SWIM message and its size in bytes, before encryption and framing. */
     public void sent(Message.Kind kind, int size) {
         add(sent, kind, 1);
         add(sentBytes, kind, size);
@@ -103,12 +104,12 @@ public final class Counts {
         return lag;
     }
 
-    /** Returns the {@link LocalHealth} score, from 0 (healthy) to {@value LocalHealth#WORST}. */
+    /** Returns this node's local health, from 0 (healthy) to {@value LocalHealth#WORST} (late or isolated). */
     public int health() {
         return health;
     }
 
-    /** Returns the number of membership updates in the broadcast queue. */
+    /** Returns the number of broadcasts that this node still has to pass on. */
     public int queuedBroadcasts() {
         return queuedBroadcasts;
     }
@@ -118,12 +119,12 @@ public final class Counts {
         return suspects;
     }
 
-    /** Returns the count of each {@link Event}, by its name in lower case, such as {@code update}. */
+    /** Returns how often members have changed their advertisement ({@code update}) or refuted ({@code refute}). */
     public Map<String, Long> events() {
         return byName(events, "");
     }
 
-    /** Returns the number of probes with each {@link Probe} result, by its name, such as {@code direct}. */
+    /** Returns the number of SWIM probes by result: {@code direct}, {@code indirect} and {@code timeout}. */
     public Map<String, Long> probes() {
         return byName(probes, "");
     }
@@ -133,14 +134,14 @@ public final class Counts {
         return Map.of("ok", successfulJoinAttempts.sum(), "error", failedJoinAttempts.sum());
     }
 
-    /** Returns the number of messages for each direction and kind, such as {@code receive/ping}. */
+    /** Returns the number of SWIM messages for each direction and kind, such as {@code receive/ping}. */
     public Map<String, Long> messages() {
         Map<String, Long> all = byName(received, "receive/");
         all.putAll(byName(sent, "transmit/"));
         return all;
     }
 
-    /** Returns the bytes sent for each kind of message, counted before encryption and framing. */
+    /** Returns the bytes sent for each kind of SWIM message, such as {@code ping}, before encryption and framing. */
     public Map<String, Long> bytes() {
         return byName(sentBytes, "");
     }
