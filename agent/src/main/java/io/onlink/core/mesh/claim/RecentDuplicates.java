@@ -14,13 +14,13 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Finds the live hosts that have just begun to use the name of another host. They do not count for {@link #SETTLE},
- * because after a network fault, gossip briefly reports earlier runs of a node that has moved.
+ * Finds the live hosts that have just begun to use the name of another host. The agent ignores their advertisements for
+ * ten seconds, because after a network fault, gossip briefly reports earlier runs of a node that has moved.
  *
  * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
 public final class RecentDuplicates {
-    /** A new duplicate name is ignored for this long. Gossip needs less time to notice that a run has ended. */
+    /** A host that begins to use another host's name is ignored this long. Gossip drops an ended run in less time. */
     static final Duration SETTLE = Duration.ofSeconds(10);
 
     private static final class Host {
@@ -28,7 +28,7 @@ public final class RecentDuplicates {
         final long since;
         boolean counts;
 
-        /** The serial number of the last gossip snapshot that listed this host. */
+        /** The serial number of the last gossip snapshot that listed this host. An outdated number marks it as lost. */
         long snapshot;
 
         Host(Ipv4 nodeIp, long since) {
@@ -50,12 +50,12 @@ public final class RecentDuplicates {
         this.self = self;
     }
 
-    /** Extends {@link #SETTLE} by {@code nanos}, because gossip is slow. A wait that has begun is never shortened. */
+    /** Ignores new duplicate names for {@code nanos} longer, as gossip is slow. Never shortens a wait under way. */
     public void waitLonger(long nanos) {
         settle = Math.max(until.isPresent() ? settle : 0, SETTLE.toNanos() + nanos);
     }
 
-    /** Returns the hosts in {@code live} that do not count yet, because they have just begun to duplicate a name. */
+    /** Returns the advertisements in {@code live} to ignore for now, as they have just begun to duplicate a name. */
     public List<Advertisement> among(Collection<Advertisement> live, long now) {
         snapshots++;
         List<Advertisement> uncounted = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class RecentDuplicates {
         return added;
     }
 
-    /** Returns when the next recent duplicate begins to count; empty if there is none. */
+    /** Returns when the next ignored duplicate of a name stops being ignored, in monotonic nanoseconds, if any. */
     public OptionalLong until() {
         return until;
     }

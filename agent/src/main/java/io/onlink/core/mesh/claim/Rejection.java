@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A claim that is not accepted.
+ * A rejection describes a claim that this host does not accept, and so does not route to.
  *
- * @param member name of the node that made it
- * @param reason the reason, as a metric label
+ * @param member the name of the node that made the claim
+ * @param reason the kind of fault, which is also a metric label
  * @param text the claim and what it conflicts with, for logs and {@code onlink status}
  * @param subnets the claimed subnets that get no route for this reason; empty if they are unknown
  */
@@ -30,21 +30,21 @@ public record Rejection(String member, Reason reason, String text, List<Prefix> 
         OWN_NAME,
         /** Two other hosts use one name. */
         DUPLICATE_NAME,
-        /** The node IP is not unicast, belongs to this host, or is the node IP or in a subnet of an older claim. */
+        /** The node IP is not unicast, is this host's, or is in use by an older claim as node IP or in a subnet. */
         NODE_IP,
-        /** The generation or seniority is above the highest valid number. */
+        /** A counter in the advertisement, its generation or its seniority, is above the highest valid number. */
         OVERFLOW,
-        /** An authority is set, and the claim has no grant. */
+        /** The mesh has an authority, so each claim needs a grant, but this claim has none. */
         GRANT_MISSING,
         /** The grant is not signed by the authority, or cannot be decoded. */
         GRANT_BAD,
         /** The grant is for another name, another node IP or other subnets. */
         GRANT_EXCEEDED,
-        /** The claim is for a known node, but that node's key has not signed the claim. */
+        /** The claim uses the name or node IP of a known host, but that host's node key has not signed the claim. */
         NODE_KEY,
-        /** The subnet is not inside the overlay prefixes. */
+        /** The claimed subnet is outside the overlay prefixes, the address ranges that are configured for the mesh. */
         OUTSIDE_OVERLAY,
-        /** The subnet's prefix is shorter than allowed. */
+        /** The claimed subnet is too large: its prefix length is below the allowed minimum. */
         TOO_SHORT,
         /** The subnet overlaps one of this host's own subnets. */
         OWN_SUBNET,
@@ -52,10 +52,10 @@ public record Rejection(String member, Reason reason, String text, List<Prefix> 
         UNDERLAY,
         /** The subnet overlaps a subnet of a node with an older claim. */
         CONTESTED,
-        /** There are more members than {@link PeerView#MAX_MEMBERS}. */
+        /** The mesh is full: 10,000 ({@link PeerView#MAX_MEMBERS}) older claims are accepted already. */
         TOO_MANY;
 
-        /** The metric label. */
+        /** Returns the reason's name in lower case, as metrics use it in a label. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }

@@ -17,21 +17,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Hashes this node and the nodes that gossip hears, with their subnets. Nodes that agree have the same hash. */
+/**
+ * Hashes this node and the peers that gossip hears, with their subnets. The hash is a metric: hosts that show the same
+ * value agree on who is in the mesh.
+ */
 public final class ViewHash {
     private ViewHash() {}
 
     /**
-     * Returns the first 8 bytes of SHA-256 over one line for each node, sorted by name. IPv6 subnets count only if
-     * every node has one. Otherwise a node may run version 0.1.0, which sees neither IPv6 subnets nor IPv6-only nodes.
+     * Returns a hash of the name, node IP and subnets of this node and of each peer that is not {@code silent}: the
+     * first 8 bytes of SHA-256 over one line for each node, sorted by name. IPv6 subnets count only if every node has
+     * one. Otherwise a node may run version 0.1.0, which sees neither IPv6 subnets nor IPv6-only nodes.
      */
     public static long of(Advertisement self, PeerView view, Set<NodeName> silent) {
         return of(self, view, silent, List.of());
     }
 
     /**
-     * Returns the hash with the public addresses from {@code adverts} in place of the node IPs. A host in a private
-     * network needs this, because it sees other node IPs than the hosts outside do.
+     * Hashes the name, address and subnets of this node and of each peer that is not {@code silent}. It uses the public
+     * addresses from {@code adverts}, because hosts inside and outside a private network see different node IPs.
      */
     public static long of(Advertisement self, PeerView view, Set<NodeName> silent, Collection<Advertisement> adverts) {
         Map<NodeName, Ipv4> addresses = new HashMap<>(Map.of(self.name(), self.publicIp()));

@@ -31,7 +31,7 @@ public final class GrantCodec {
     private static final int VERSION = 1;
     private static final int IPV6_VERSION = 2;
 
-    /** Stands for no IPv4 subnet, because agents of version 0.1.0 refuse an empty list. No host can have this address. */
+    /** Is encoded for a grant without IPv4 subnets, as version 0.1.0 refuses an empty list. No host can use it. */
     private static final List<Prefix> NO_IPV4 = List.of(new Prefix(Ipv4.ANY, 32));
 
     private static final int FIRST_KEY_OCTET = 224;
@@ -57,7 +57,8 @@ public final class GrantCodec {
     }
 
     /**
-     * Appends the grant's IPv6 part to {@code signed}, the signed first part. The result lacks the second signature.
+     * Returns {@code signed}, the grant's encoded and signed IPv4 part, followed by the grant's encoded IPv6 subnets.
+     * The authority must still sign the result.
      */
     public static byte[] appendIpv6(byte[] signed, Grant grant) {
         ByteBuffer out = ByteBuffer.allocate(signed.length + GrantToken.MAX_IPV6_BYTES);
@@ -75,7 +76,7 @@ public final class GrantCodec {
         }
     }
 
-    /** Returns the offset of a token's IPv6 part, or {@code bytes.length} if there is none. Accepts any bytes. */
+    /** Returns where the IPv6 subnets begin in a signed grant, or {@code bytes.length} if none. Accepts any bytes. */
     static int ipv6Offset(byte[] bytes) {
         int at = 1;
         for (int itemBytes : new int[] {1, 4, 5}) { // characters, node IPs, subnets

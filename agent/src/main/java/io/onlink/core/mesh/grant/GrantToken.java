@@ -11,10 +11,10 @@ import java.util.List;
  * @param base64 the grant's bytes and the 64 bytes of the signature; empty if there is no grant
  */
 public record GrantToken(String base64) {
-    /** The largest IPv4 part in bytes: a grant with the longest name and full lists, and its signature. */
+    /** The most bytes in a signed grant without IPv6 subnets: the longest name, full lists, and the signature. */
     public static final int MAX_BYTES = 4 + 63 + 4 * Grant.MAX_NODE_IPS + 5 * Grant.MAX_SUBNETS + GrantToken.SIGNATURE;
 
-    /** The largest IPv6 part in bytes, with its signature. */
+    /** The most bytes that IPv6 subnets add to a signed grant, including the second signature that covers them. */
     public static final int MAX_IPV6_BYTES = 2 + 17 * Grant.MAX_IPV6_SUBNETS + GrantToken.SIGNATURE;
 
     /** The largest grant file, in characters. */
@@ -26,7 +26,7 @@ public record GrantToken(String base64) {
     /** The token of a host that has no grant. */
     public static final GrantToken NONE = new GrantToken("");
 
-    /** The token with these bytes. No bytes mean no grant; a part that is too long is refused. */
+    /** Wraps a signed grant; no bytes mean no grant. Throws {@link IllegalArgumentException} if it is too long. */
     public static GrantToken of(byte[] bytes) {
         int ipv6 = GrantCodec.ipv6Offset(bytes);
         int most = ipv6 > MAX_BYTES ? MAX_BYTES : ipv6 + MAX_IPV6_BYTES;
@@ -39,7 +39,8 @@ public record GrantToken(String base64) {
     /**
      * Parses a grant file: one line of base64. Blank lines and lines that start with {@code #} are ignored.
      *
-     * @throws IllegalArgumentException with a message that is worded to follow the file's name
+     * @param file the contents of the file
+     * @throws IllegalArgumentException with a message such as "is not a grant file", to print after the file's name
      */
     public static GrantToken parse(String file) {
         List<String> lines = file.lines()
@@ -56,7 +57,7 @@ public record GrantToken(String base64) {
         }
     }
 
-    /** Returns the token of a grant and its signature. */
+    /** Returns the token that consists of the encoded grant {@code body} and the authority's signature of it. */
     public static GrantToken of(byte[] body, byte[] signature) {
         byte[] all = Arrays.copyOf(body, body.length + signature.length);
         System.arraycopy(signature, 0, all, body.length, signature.length);
@@ -67,18 +68,18 @@ public record GrantToken(String base64) {
         return base64.isEmpty();
     }
 
-    /** The decoded bytes; an empty array if there is no grant. */
+    /** Returns the signed grant in its binary form; an empty array if there is no grant. */
     public byte[] bytes() {
         return Base64.getDecoder().decode(base64);
     }
 
-    /** The bytes before the IPv6 part. They are a complete token for the IPv4 subnets. */
+    /** Returns the signed grant without its IPv6 subnets. These bytes are a valid token by themselves. */
     public byte[] ipv4Part() {
         byte[] bytes = bytes();
         return Arrays.copyOf(bytes, GrantCodec.ipv6Offset(bytes));
     }
 
-    /** Returns whether the grant names a node key. This method does not verify the signature. */
+    /** Returns whether the grant is valid for only one node key. This method does not verify the signature. */
     public boolean namesKey() {
         byte[] first = ipv4Part();
         try {
@@ -90,7 +91,7 @@ public record GrantToken(String base64) {
         }
     }
 
-    /** Returns the bytes after {@link #ipv4Part}; an empty array if the grant has no IPv6 subnets. */
+    /** Returns the end of the token, which has the IPv6 subnets and their signature; empty without IPv6 subnets. */
     public byte[] ipv6Part() {
         byte[] bytes = bytes();
         return Arrays.copyOfRange(bytes, GrantCodec.ipv6Offset(bytes), bytes.length);

@@ -15,9 +15,9 @@ import java.util.List;
  * answering while its kernel still answered.
  *
  * @param peer the peer, with the subnets that had routes
- * @param indirect whether the traffic to the peer took a relay. An answer on the underlay then says nothing
- * @param keepsRoute whether the route must stay all the time, because the peer may never answer on the underlay, or its
- *     carrier would need a new trial
+ * @param indirect whether the traffic to the peer took a relay. An answer on the underlay is then ignored
+ * @param keepsRoute whether the route to the tunnel address must stay all the time, because the peer may never answer
+ *     on the underlay, or its carrier would need a new trial
  */
 public record Absence(Peer peer, boolean indirect, boolean keepsRoute) {
     /** A peer is absent for at most this long, and then gone. Its IPsec keys outlast its routes for the same time. */
@@ -32,7 +32,7 @@ public record Absence(Peer peer, boolean indirect, boolean keepsRoute) {
      */
     static final int MAX_PEERS = 1000;
 
-    /** The peer with only its tunnel addresses as subnets. */
+    /** Returns the peer with its tunnel addresses in place of its subnets: all that liveness probes need routed. */
     Peer addresses() {
         return peer.withLanRoutes(List.of())
                 .withSubnets(peer.subnets().stream().map(Prefix::tunnelPrefix).toList());

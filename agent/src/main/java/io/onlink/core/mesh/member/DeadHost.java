@@ -11,8 +11,7 @@ import java.time.Instant;
  * A dead host stopped answering without announcing a leave, so this host removed the routes to it. Only monitoring uses
  * this record.
  *
- * @param httpPort the port at which the dead host served metrics; 0 if it served none, and -1 if it did not advertise
- *     this
+ * @param httpPort the port at which the dead host served metrics; 0 if it served none, and -1 if that is unknown
  * @param since when the host was declared dead, by the wall clock, which is the only clock that survives a restart
  */
 public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) {
@@ -39,8 +38,8 @@ public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) 
     }
 
     /**
-     * Returns whether monitoring still lists this dead host: {@code now} is less than {@link #LISTED} after or before
-     * {@code since}. {@code now} can be before {@code since} if the clock was set back.
+     * Returns whether monitoring still lists this dead host, which it does for an hour after the host's death. The hour
+     * before the death counts too, because the clock may have been set back.
      */
     public boolean isListed(Instant now) {
         return Duration.between(since, now).abs().compareTo(LISTED) < 0;

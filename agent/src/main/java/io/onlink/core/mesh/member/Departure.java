@@ -19,9 +19,9 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
         /** The host does not answer liveness probes, and this host does not consider itself isolated. */
         NO_ANSWER,
         /**
-         * The peer was silent for longer than the setting {@code hold}, and answered liveness probes only on the
-         * underlay or could not be probed. If {@code hold} is set explicitly, this limit also applies while the peer's
-         * kernel answers through the tunnel.
+         * A silent peer's hold has ended while it answered liveness probes only on the underlay, or also through the
+         * tunnel if {@code hold} is set explicitly. Or a peer that was restored from disk at startup has not answered
+         * in time.
          */
         EXPIRED,
         /** Another, live host now has the departed host's node IP. */

@@ -34,7 +34,7 @@ public final class Exclusions {
     private boolean news;
     private volatile List<Advertisement> heard = List.of();
 
-    /** Starts with the saved removals in {@code stored}. {@code store} saves each new list, and must not block. */
+    /** Starts with the host removals saved in {@code stored}. {@code store} saves each new list, without blocking. */
     public Exclusions(List<Removal> stored, Consumer<List<Removal>> store) {
         this.store = store;
         use(stored);
@@ -91,7 +91,8 @@ public final class Exclusions {
     }
 
     /**
-     * Notes that the old mesh keys are no longer valid, and that only the named hosts are known to have the new key.
+     * Notes that a rotation has ended, and that only the named hosts are known to have the new mesh key. The next pass
+     * removes the routes to all other hosts.
      */
     public synchronized void keepOnly(Set<NodeName> names) {
         kept = Optional.of(names);
@@ -104,8 +105,8 @@ public final class Exclusions {
     }
 
     /**
-     * Marks all removals and rotations so far as handled, so that {@link #hasNews} returns false. If a rotation has
-     * ended since the last call, returns the hosts with the new mesh key.
+     * Marks all host removals and rotations so far as applied by the loop. If a rotation has ended since the last call,
+     * returns the names of the hosts that have the new mesh key.
      */
     synchronized Optional<Set<NodeName>> takeNews() {
         Optional<Set<NodeName>> names = kept;

@@ -1,10 +1,10 @@
 package io.onlink.core.mesh.member;
 
 /**
- * A host that the mesh does not wait for: it is short-lived, has left, or was forgotten. It may still have the mesh key, so
- * {@code onlink remove} needs its record.
+ * A host without routes that the mesh does not wait for: it is short-lived, has left, or was forgotten. It may still
+ * have the mesh key, so {@code onlink remove} needs its record.
  *
- * @param lostAt when it was lost, in seconds since 1970; 0 if it has announced its leave, or if the mesh key was changed since
+ * @param lostAt when the host was lost, in seconds since 1970; 0 if it left, was removed, or the mesh key has changed
  */
 public record FormerHost(KnownNode node, long lostAt) {
     /** Parses a line of the state file {@code former}, or throws {@link IllegalArgumentException}. */

@@ -13,13 +13,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the run that speaks for each peer. Gossip can hold several runs with one name: those before and after a restart, the run that
- * chose the subnet, and the runs of another host with that name.
+ * Picks the run whose advertisement counts for each peer. Gossip can list several runs with one name: those before and
+ * after a restart, an earlier run that only chose the peer's subnet, and the runs of another host with that name.
  */
 final class HeardRuns {
     private final Predicate<Advertisement> credible;
 
-    /** The credible runs of the latest snapshot. {@link #previous} has those of the snapshot before it. */
+    /** The advertisements in gossip's latest list of live members, except those with an invalid claim. */
     private List<Advertisement> heard = List.of();
 
     private List<Advertisement> previous = List.of();
@@ -27,14 +27,14 @@ final class HeardRuns {
     private final List<Advertisement> others = new ArrayList<>();
 
     /**
-     * The names, by boot id, of the runs that a leave has ended although gossip still holds them alive. The name must
-     * match too, because a member can copy a boot id.
+     * The host names, by boot id, of earlier runs of agents that have since left the mesh. Gossip still lists these
+     * runs as alive. The name must match too, because a member can copy a boot id.
      */
     private final Map<Long, NodeName> ended = new HashMap<>();
 
     /**
-     * By peer, the finished runs that only chose the peer's subnet. Such a run claims nothing, and gossip may hold it
-     * for longer than the run that followed it.
+     * By peer, the advertisements of finished runs that only chose the peer's subnet. They claim nothing and must be
+     * ignored, because gossip may list such a run for longer than the run that followed it.
      */
     private final Map<NodeName, List<Advertisement>> endedSearches = new HashMap<>();
 
@@ -42,7 +42,7 @@ final class HeardRuns {
         this.credible = credible;
     }
 
-    /** Takes the live runs of a snapshot, and returns the run that counts for each name. */
+    /** Takes gossip's latest list of live members, and returns for each host name the advertisement that counts. */
     Map<NodeName, Advertisement> update(List<Advertisement> alive) {
         previous = heard;
         ended.keySet().removeIf(boot -> !wasHeard(boot));
@@ -63,9 +63,9 @@ final class HeardRuns {
     }
 
     /**
-     * Notes the leave of {@code advert}, which also ends the earlier runs of that agent. Gossip may hold such a run
-     * alive for some seconds if the agent was killed and restarted just before it left. When gossip drops that run, it
-     * counts as having left too.
+     * Notes that the sender of {@code advert} has left the mesh, which also ends the earlier runs of that agent. Gossip
+     * may list such a run as alive for some seconds if the agent was killed and restarted just before it left. When
+     * gossip drops that run, it counts as having left too.
      */
     void left(Advertisement advert) {
         heard.stream()
@@ -84,8 +84,9 @@ final class HeardRuns {
     }
 
     /**
-     * Returns the advertisement that replaces {@code before} when gossip hears {@code advert}. A restarted run without
-     * a rank keeps the earlier seniority. The result is empty if the heard run only chose the peer's subnet.
+     * Returns the advertisement to store for a peer in place of {@code before} when gossip hears {@code advert}. A
+     * restarted agent that has no seniority yet keeps that of {@code before}. The result is empty if {@code advert}
+     * must be ignored, because it is from a finished run that only chose the peer's subnet.
      */
     Optional<Advertisement> follow(Advertisement before, Advertisement advert) {
         if (endedSearches.getOrDefault(advert.name(), List.of()).contains(advert)) {
@@ -104,8 +105,8 @@ final class HeardRuns {
     }
 
     /**
-     * Marks a run that chooses a subnet as finished if its host already claims subnets according to {@code claims}. An
-     * agent that has just started hears the choosing run and the run after it at the same time.
+     * Marks each run that still seems to choose a subnet as finished if its host has a subnet already. An agent that
+     * has just started hears both runs at once. {@code claims} returns the current advertisement of a named peer.
      */
     void noteEndedSearches(Function<NodeName, Optional<Advertisement>> claims) {
         searches.stream()

@@ -5,13 +5,13 @@ import io.onlink.core.mesh.NodeName;
 import java.util.Set;
 
 /**
- * An entry is a copy of what the {@link HostRegister} knows about one host, for other threads.
+ * An entry is an immutable copy of what the {@link HostRegister} knows about one host, for other threads.
  *
- * @param boot the boot id of the host's last run; 0 if the local host has no routes to it
- * @param features what that run advertises; empty if that is unknown
+ * @param boot the boot id of the host's last run; 0 if the host is gone or former
+ * @param features the protocol features that the host's agent advertises; empty if they are unknown
  */
 public record HostEntry(KnownNode node, State state, long boot, Set<Feature> features) {
-    /** Creates an entry whose features do not matter. */
+    /** Creates an entry with no advertised features. {@code boot} is the host's boot id, or 0 if the host is lost. */
     public HostEntry(KnownNode node, State state, long boot) {
         this(node, state, boot, Set.of());
     }

@@ -24,15 +24,15 @@ final class HostRecord {
     long boot;
 
     /**
-     * Sorts the hosts by the time of their loss. A host gets the next higher number when the routes to it are removed,
-     * when its subnets are reserved for its return, or when it changes from gone to former.
+     * A serial number that sorts the hosts by the time of their loss. A host gets the next number when the routes to it
+     * are removed, when its subnets are reserved for its return, or when it changes from gone to former.
      */
     long lossNumber;
 
-    /** The host had these subnets last. It gets them again when it chooses a subnet, unless they are taken by then. */
+    /** The subnets that the host advertised last. It gets them back when it chooses a subnet, if they are free. */
     List<Prefix> lastSubnets = List.of();
 
-    /** New hosts avoid these subnets: they are not routed now, but their owner is expected to use them again. */
+    /** The subnets that are kept for this host's return. They have no route to it, and new hosts avoid them. */
     List<Prefix> reserved = List.of();
 
     /**

@@ -62,7 +62,7 @@ public final class HostRegister {
     /** Records are kept for at most this many former hosts. Beyond that, the oldest record is deleted. */
     public static final int MAX_FORMER = 1024;
 
-    /** {@link #reserved()} returns at most this many subnets, preferring those of the most recently lost hosts. */
+    /** At most this many subnets are reported as reserved for lost hosts; those of the latest losses are preferred. */
     private static final int MAX_RESERVED = 2 * PeerView.MAX_MEMBERS;
 
     /** The register reports the changes that belong in {@code onlink history} to this listener. */
@@ -113,8 +113,8 @@ public final class HostRegister {
     }
 
     /**
-     * Notes that this host routes to the sender of {@code advert}. A lasting peer is expected back from then on. After
-     * {@code onlink forget}, the peer is expected again only once gossip hears its agent ({@code heard}).
+     * Notes that this host routes to the sender of {@code advert}. If that peer is lasting, it is expected back after
+     * any later outage. A forgotten peer is expected again only if {@code heard}, that is, if gossip hears its agent.
      */
     synchronized void routed(Advertisement advert, boolean heard) {
         if (self != null && advert.name().equals(self.name())) {
@@ -149,7 +149,7 @@ public final class HostRegister {
         change();
     }
 
-    /** Reserves a peer's subnets just before the routes to them are removed, if that peer is expected to return. */
+    /** Keeps new hosts from choosing the subnets of a peer that is losing its routes, if that peer is expected back. */
     synchronized void reserve(NodeName name, List<Prefix> subnets) {
         HostRecord host = records.get(name);
         if (host != null && host.expected) {
@@ -246,8 +246,8 @@ public final class HostRegister {
     }
 
     /**
-     * Ends the membership of the hosts that did not get a new mesh key. Also notes that no former host has a valid mesh
-     * key any more.
+     * Notes that the old mesh key is no longer valid. Ends the membership of the hosts {@code leftBehind}, which did
+     * not get the new key, and records that no former host has a valid key any more.
      */
     public synchronized void keyRetired(Collection<NodeName> leftBehind) {
         leftBehind.stream().map(records::get).filter(Objects::nonNull).forEach(this::takeOut);
@@ -266,7 +266,7 @@ public final class HostRegister {
         store();
     }
 
-    /** Stops expecting {@code host} back. If the host was gone, {@link #takeEnded} will return it. */
+    /** Stops expecting {@code host} back, and frees its subnets. {@code lostAt} is in seconds since 1970, or 0. */
     private void end(HostRecord host, Cause cause, long lostAt) {
         if (host.isGone()) {
             ended.put(host.node.name(), cause);
@@ -341,8 +341,8 @@ public final class HostRegister {
     }
 
     /**
-     * Ends the reservation of each subnet whose owner is routed to again, or that now belongs to another peer. {@code
-     * view} has the peers that this host routes to.
+     * Ends the reservation of a lost host's subnets if that host has routes again, or if another peer now owns them.
+     * {@code view} has the peers that this host routes to.
      */
     public synchronized void claimedBy(PeerView view) {
         List<HostRecord> owners = all().filter(host -> !host.reserved.isEmpty()).toList();
@@ -365,7 +365,7 @@ public final class HostRegister {
         }
     }
 
-    /** Ends the reservation of a subnet, because {@code taker} has taken that subnet. The taker may be this host. */
+    /** Stops reserving a subnet for its lost owner, because {@code taker}, which may be this host, has taken it. */
     public synchronized void taken(Held subnet, NodeName taker) {
         listener.givenOut(subnet, taker);
         HostRecord host = records.get(subnet.owner());
@@ -456,7 +456,7 @@ public final class HostRegister {
                 .toList();
     }
 
-    /** Returns the subnets that new hosts should avoid now. */
+    /** Returns the subnets that are kept for hosts that are expected back. A host that chooses one avoids them. */
     public synchronized ReservedSubnets reserved() {
         if (reserved == null) {
             List<Reserved> all = new ArrayList<>();

@@ -6,16 +6,16 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Expels the silent peers that may have only a deleted mesh key. Such a peer must prove within {@link KeyProofs#GRACE}
- * that it has a remaining key, or it loses its routes. If no peer does, this host may have deleted the wrong key. Times
- * are nanoseconds of a monotonic clock.
+ * Decides when a silent peer loses its routes because it may have only a mesh key that this host has deleted. The peer
+ * has 18 s ({@link KeyProofs#GRACE}) to prove that it has a remaining key. If no peer does, this host may have deleted
+ * the wrong key. Times are nanoseconds of a monotonic clock.
  */
 final class KeyExpiry {
     private final KeyProofs proofs;
     private final BooleanSupplier hearsPeerWithKey;
     private final BooleanSupplier keepsRoutesAlone;
 
-    /** When this host was last unable to hear proofs of keys. {@link KeyProofs#GRACE} begins again then. */
+    /** When this host was last paused or isolated. Peers' time to prove a remaining mesh key restarts then. */
     private OptionalLong interruptedAt = OptionalLong.empty();
 
     private boolean keyMayBeWrong;

@@ -22,27 +22,31 @@ import java.util.stream.Collectors;
  */
 public final class KeyProofs {
     /**
-     * A silent peer has this long to prove that it has a remaining mesh key, which is enough for a restart of its
-     * agent. With the delays of gossip and of the liveness probe, a peer without proof is gone within 30 s.
+     * After a mesh key is deleted, a silent peer has this long to prove that it has a remaining key, enough for a
+     * restart of its agent. With the delays of gossip and of the liveness probe, a peer without proof is gone within 30
+     * s.
      */
     public static final Duration GRACE = Duration.ofSeconds(18);
 
-    /** A key deletion stays pending for this long after the last peer's proof, so that the peers are saved first. */
+    /**
+     * A deleted mesh key is forgotten only this long after all peers have proven that they have a remaining key. That
+     * leaves time to save the checked list of peers first.
+     */
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
     /**
-     * This word is stored beside the fingerprints once all peers have been checked after a key deletion. It tells all
-     * later runs that new peers still need a proof.
+     * This marker is saved among the fingerprints of the mesh keys once all peers have been checked after a key was
+     * deleted. It tells all later runs that each new peer must still prove that it has a remaining key.
      */
     private static final String DELETED = "deleted";
 
     private final Consumer<List<String>> store;
     private Set<String> keys;
 
-    /** The deleted keys that may have admitted a peer. They stay stored, so that a restart continues the check. */
+    /** Fingerprints of deleted mesh keys that a peer may still use. They are saved, so a restart resumes the check. */
     private final Set<String> pending = new HashSet<>();
 
-    /** Whether this run or an earlier run has finished checking all peers after the deletion of a mesh key. */
+    /** True once a mesh key was deleted and all peers then proved a remaining key, in this run or an earlier one. */
     private boolean checked;
 
     private final Set<Ipv4> proven = new HashSet<>();
@@ -51,7 +55,8 @@ public final class KeyProofs {
     private OptionalLong checkedAt = OptionalLong.empty();
 
     /**
-     * Continues with the key fingerprints that the agent's previous run has stored.
+     * Starts with the fingerprints of the mesh keys that the agent's previous run has saved, so that a key that was
+     * deleted in between is noticed.
      *
      * @param stored the last list that the previous run gave to {@code store}; empty if that is unknown
      * @param store saves fingerprints for the next run, without blocking
@@ -68,7 +73,8 @@ public final class KeyProofs {
     }
 
     /**
-     * Sets the current mesh keys. Gossip and probes must already refuse all other keys.
+     * Sets the current mesh keys. If an earlier key is missing, every peer must prove anew that it has one of the
+     * current keys. Gossip and probes must already refuse all other keys.
      *
      * @return the fingerprints of the keys that this call deletes
      */
@@ -99,7 +105,8 @@ public final class KeyProofs {
     }
 
     /**
-     * Notes a gossip message as a proof. Its seal does not cover the address, so the boot id must be the peer's too.
+     * Notes a gossip message from {@code address} as proof that its sender has a current mesh key. The seal does not
+     * cover the address, so the proof counts only if the peer at that address has the boot id {@code boot}.
      */
     public synchronized void gossipFrom(Ipv4 address, long boot) {
         if (deletedAt.isPresent()) {
@@ -107,7 +114,7 @@ public final class KeyProofs {
         }
     }
 
-    /** A probe or reply with a valid MAC has arrived from the peer with this node IP. */
+    /** Notes that the peer at this node IP has a current mesh key, as its probe or reply had a valid MAC. */
     public synchronized void probeFrom(Ipv4 nodeIp) {
         if (deletedAt.isPresent()) {
             proven.add(nodeIp);
@@ -115,8 +122,8 @@ public final class KeyProofs {
     }
 
     /**
-     * Counts a peer as proven that the previous run has stored, or that returns from being absent with an earlier
-     * proof. Does nothing while a key deletion is pending.
+     * Exempts a peer from proving again that it has a current mesh key, because it was restored from disk or returns
+     * from being absent. Does nothing while the peers are still being checked after the deletion of a key.
      */
     synchronized void restored(Advertisement advert) {
         if (checked && !isPending()) {
@@ -125,14 +132,17 @@ public final class KeyProofs {
     }
 
     /**
-     * Returns whether the peer may be saved for the next run. That run checks saved peers only if a key deletion is
-     * pending, so otherwise the peer must not owe a proof.
+     * Returns whether the peer may be saved for the agent's next run. It must not be if it has yet to prove that it has
+     * a current mesh key, unless the check after a key deletion is unfinished: only then does that run check it.
      */
     public synchronized boolean mayStore(Advertisement advert) {
         return isPending() || unprovenSince(advert).isEmpty();
     }
 
-    /** Returns when a mesh key was last deleted; empty if none was, or if the peer has given its proof since. */
+    /**
+     * Returns since when the peer owes proof that it has a current mesh key, which is since the last deletion of a key,
+     * in monotonic nanoseconds. The result is empty if no key was deleted, or if the peer has given the proof.
+     */
     synchronized OptionalLong unprovenSince(Advertisement advert) {
         if (bootsHeard.remove(advert.nodeIp(), advert.boot())) {
             proven.add(advert.nodeIp());
@@ -140,13 +150,14 @@ public final class KeyProofs {
         return proven.contains(advert.nodeIp()) ? OptionalLong.empty() : deletedAt;
     }
 
-    /** Whether a host that has only a deleted key may still have routes or IPsec keys here. */
+    /** Returns whether a host that has only a deleted mesh key may still have routes or IPsec keys on this host. */
     public synchronized boolean isPending() {
         return !pending.isEmpty();
     }
 
     /**
-     * Ends a pending key deletion once all peers have proven that they have a remaining key.
+     * Finishes the check that follows the deletion of a mesh key, ten seconds after all {@code peers} have proven that
+     * they have a remaining key.
      *
      * @param applied whether the kernel has routes only to {@code peers}
      */

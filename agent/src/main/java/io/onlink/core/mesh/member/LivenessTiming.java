@@ -8,10 +8,13 @@ public final class LivenessTiming {
     /** The time between two liveness probes of a silent peer. */
     public static final Duration PERIOD = Duration.ofSeconds(2);
 
-    /** A liveness probe without a result after this time is repeated. Only an overloaded agent needs longer. */
+    /** The loop repeats a liveness probe that has no result after this time, which happens only under overload. */
     public static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-    /** A host that needs longer to answer is late, unless it is known to be slow. Its LANs then move to a standby. */
+    /**
+     * If a gateway has not answered a liveness probe after this time, its LANs move to a standby, unless the gateway is
+     * known to be slow.
+     */
     public static final int LATE_MILLIS = 1500;
 
     /**
@@ -24,22 +27,22 @@ public final class LivenessTiming {
     public static final int MOST_MILLIS = 5000;
 
     /**
-     * Another node must be heard this soon after a liveness probe began, to prove that this host is not isolated.
-     * Attempts go on after that, so a network fault that ends in between does not look like a dead host.
+     * A failed liveness probe counts as a death only if another node was heard within this time after it began; else
+     * this host may be isolated. Attempts go on, so a network fault that ends in between does not look like a death.
      */
     public static final int HEARD_MILLIS = 1000;
 
-    /** A liveness probe waits this long for the host's ICMP error before it also tries TCP through the tunnel. */
+    /** A liveness probe waits this long for an answer through the tunnel before it also tries a TCP connection. */
     public static final long BEFORE_TCP_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
 
-    /** One liveness probe sends at most this many probe packets through the tunnel, {@link #APART_MILLIS} apart. */
+    /** One liveness probe sends at most this many packets through the tunnel, one every 250 ms. */
     public static final int PROBES = 6;
 
     public static final int APART_MILLIS = 250;
 
     /**
-     * Trials to a host pause for this long after it has refused a probe. They would use up the rate-limited ICMP errors
-     * that the next liveness probe needs.
+     * Trials to a silent host pause for this long after its kernel has answered a probe with an ICMP error. They would
+     * use up the rate-limited ICMP errors that the next liveness probe needs.
      */
     public static final Duration TRIALS_PAUSE = Duration.ofSeconds(4);
 
@@ -49,7 +52,7 @@ public final class LivenessTiming {
      */
     public static final Duration KEEPALIVE = Duration.ofSeconds(4);
 
-    /** How long a host behind shared NAT may take to answer. No packet reaches it while its router gets a new address. */
+    /** A liveness probe waits this long for a host behind shared NAT, whose router may be getting a new address. */
     public static final Duration BEHIND_NAT = Duration.ofSeconds(7);
 
     private LivenessTiming() {}

@@ -32,18 +32,23 @@ import org.jspecify.annotations.Nullable;
  * Decides which peers this host routes to. {@link PeerState} explains the states of a peer and the events that change
  * them. Each change is reported to the {@link HostRegister}, which decides whether a lost host is expected back.
  *
+ * <p>This class schedules liveness probes and judges their results, but does not send them. In identifiers, a
+ * <em>question</em> is a liveness probe, and to <em>ask</em> is to send one. <em>Alone</em> means that this host seems
+ * isolated. A silent gateway <em>yields</em> if it has not answered a liveness probe in time: another gateway of the
+ * same outside network should then get that network's traffic.
+ *
  * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
 public final class MemberTable {
     /**
      * After a restart, this agent waits this long, plus 1 s per 1,000 peers, for gossip to hear the peers saved on
-     * disk. Then it probes those that gossip has not heard.
+     * disk. Then it sends liveness probes to the peers that gossip has not heard.
      */
     static final Duration GRACE = Duration.ofSeconds(5);
 
     /**
-     * If this host has fewer peers than this and none of them answers, it does not assume that it is isolated, because
-     * all of them may really have died.
+     * This host needs at least this many peers to assume that it is isolated, and keep its routes, when no peer
+     * answers. With fewer peers, all of them may really have died.
      */
     static final int FEW = 3;
 
@@ -59,9 +64,12 @@ public final class MemberTable {
     public record Policy(
             Duration hold, boolean holdLimitsTunnel, boolean keepWhenIsolated, Predicate<Advertisement> credible) {}
 
-    /** {@link MemberTable} asks the rest of the agent about a peer through this interface. */
+    /** Gives the {@link MemberTable} the facts about a peer that other parts of the agent know, such as its routes. */
     public interface Evidence {
-        /** Returns whether the peer can be probed only through its tunnel, and has never answered through it. */
+        /**
+         * Returns whether the peer has never answered through its tunnel, and cannot be probed in any other way. A
+         * failed liveness probe then does not prove that its host is dead, so its routes stay for the hold.
+         */
         boolean isUntried(NodeName name);
 
         /** Returns the named peer with only the subnets that this host routes to it; empty if there are none. */
@@ -69,7 +77,7 @@ public final class MemberTable {
             return Optional.empty();
         }
 
-        /** Returns how to probe the peer's host once the routes to it are removed, or nothing if there is no way. */
+        /** Returns how to send liveness probes to the peer once its routes are removed; empty if that is impossible. */
         default Optional<Absence> absence(NodeName name) {
             return Optional.empty();
         }
@@ -83,9 +91,12 @@ public final class MemberTable {
         }
     }
 
-    /** An observer learns of two events that the next pass no longer shows. */
+    /** Is told at once when a peer advertises no subnet or loses its routes, which a later pass could miss. */
     public interface Observer {
-        /** Notes that a peer advertises no subnet in {@code now}, which replaces {@code before}. */
+        /**
+         * Reports that a peer's advertisement {@code now} has no subnet. {@code before} is its previous one, if any,
+         * and otherwise the same as {@code now}.
+         */
         default void claimsNothing(Advertisement before, Advertisement now) {}
 
         /** Notes that this host has stopped routing to the named peer. */
@@ -114,14 +125,18 @@ public final class MemberTable {
     private final List<Change> changes = new ArrayList<>();
     private final Map<NodeName, Departure> departures = new HashMap<>();
 
+    /** When the peers restored from disk lose their routes unless they have answered, in monotonic nanoseconds. */
     private long cachedUntil;
+
+    /** When any silent peer last answered a liveness probe, which shows that this host was not isolated then. */
     private OptionalLong lastAnswerAt = OptionalLong.empty();
+
     private @Nullable NodeName lastAnswerOf;
     private int left;
 
     /**
-     * True if the last liveness probe suggested that this host is isolated, and no peer has been heard since. Probes
-     * are sent less often in that state.
+     * True while this host seems isolated: nobody was heard during the last liveness probe, and gossip has heard no
+     * silent peer again since. Liveness probes are then sent at a lower rate.
      */
     private boolean alone;
 
@@ -135,7 +150,7 @@ public final class MemberTable {
         this.runs = new HeardRuns(policy.credible());
     }
 
-    /** Makes {@code next} the current record of its peer, and notes that peer's change of state. */
+    /** Stores {@code next} as its peer's record, notes the change of state, and queues liveness probes if needed. */
     private void enter(PeerRecord next, PeerState.Reason reason) {
         noteChange(next.name(), records.put(next.name(), next), next.state, reason);
         if (next instanceof Silent peer) {
@@ -258,8 +273,8 @@ public final class MemberTable {
     }
 
     /**
-     * Makes a peer that is losing its routes {@link PeerState#ABSENT}. Returns false if too many peers are absent, if
-     * this peer cannot be probed, or if it has not proven a remaining mesh key since this host deleted a key.
+     * Makes a peer that is losing its routes absent, so that liveness probes continue. Returns false if too many peers
+     * are absent, if this peer cannot be probed, or if it might have only a mesh key that this host has deleted.
      */
     private boolean beginAbsence(Silent peer, Departure why, long now) {
         if (absent.size() >= Absence.MAX_PEERS
@@ -281,8 +296,9 @@ public final class MemberTable {
     }
 
     /**
-     * Applies the result of a liveness probe of a peer's host, unless the peer's agent has restarted since the probe.
+     * Applies the result of a liveness probe, which can remove or restore the routes to the named peer.
      *
+     * @param boot the peer's boot id when it was probed. The result is ignored if the peer's agent has restarted since
      * @return whether a route or the output of {@code onlink status} may have to change
      */
     public boolean answered(NodeName name, long boot, Reachability answer, long now) {
@@ -320,7 +336,7 @@ public final class MemberTable {
         return peer.yields != yielded;
     }
 
-    /** Returns a {@link Silence} if the routes to the peer stay after this probe result, else a {@link Departure}. */
+    /** Decides from a liveness probe whether a peer keeps its routes ({@link Silence}) or not ({@link Departure}). */
     private PeerState.Reason judge(Silent peer, Reachability answer, long now) {
         Optional<Silence> found = closeQuestion(peer, answer);
         if (found.isEmpty() && !evidence.isUntried(peer.name())) {
@@ -339,21 +355,21 @@ public final class MemberTable {
         return silence;
     }
 
-    /** Ends the pending probe of a peer. Returns why the routes to the peer stay, or nothing if its host seems dead. */
+    /** Marks a peer's liveness probe as finished. Returns why its routes stay; empty if its host seems dead. */
     private Optional<Silence> closeQuestion(Silent peer, Reachability answer) {
         boolean othersAnswer = lastAnswerAt.isPresent()
                 && !peer.name().equals(lastAnswerOf)
                 && lastAnswerAt.getAsLong() - peer.askedAt.orElseThrow() >= 0;
         peer.askedAt = OptionalLong.empty();
         Optional<Silence> found = Silence.after(answer, !keepsRoutesAlone() || othersAnswer);
-        // Probes are sent less often while this host seems isolated (alone). A probe that could not be sent does not
-        // start that state while gossip still hears peers.
+        // A probe that could not be sent (NOT_ASKED) does not make this host seem isolated while gossip still hears
+        // peers.
         alone = found.equals(Optional.of(Silence.ISOLATED))
                 && (alone || answer != Reachability.NOT_ASKED || alive() == 0);
         return found;
     }
 
-    /** Records whether the peer's host has answered, and starts or stops the peer's {@link Policy#hold} timer. */
+    /** Records whether a silent peer's host has answered a liveness probe, and starts or stops the peer's hold. */
     private void noteSilence(Silent peer, Silence known, long now) {
         if (known == Silence.REACHABLE || known == Silence.UNDERLAY) {
             lastAnswerAt = OptionalLong.of(now);
@@ -400,8 +416,8 @@ public final class MemberTable {
     }
 
     /**
-     * Stops probing an absent peer if its time is up, if it is no longer expected or allowed to return, or if another
-     * peer has its node IP. Returns whether probing has stopped.
+     * Stops the liveness probes of an absent peer if its absence has reached the time limit, if it is no longer
+     * expected or allowed to return, or if its node IP is among {@code takenNodeIps}. Returns whether they stopped.
      */
     private boolean endAbsenceIfDue(Absent peer, Set<Ipv4> takenNodeIps, long now) {
         if (now - peer.until >= 0) {
@@ -415,8 +431,8 @@ public final class MemberTable {
     }
 
     /**
-     * Drops the peers restored from disk that have not answered in time. Also stops probing each absent peer that meets
-     * a condition of {@link #endAbsenceIfDue}.
+     * Applies timeouts: peers restored from disk that have not answered in time lose their routes. Also stops probing
+     * each absent peer that has been absent too long, may no longer return, or has lost its node IP to another peer.
      */
     public void expire(long now) {
         register.takeEnded().forEach((name, cause) -> {
@@ -434,7 +450,7 @@ public final class MemberTable {
         }
     }
 
-    /** Stops probing each absent peer with a subnet that overlaps a subnet of the routed peers in {@code owners}. */
+    /** Stops probing each absent peer whose subnet overlaps a subnet of {@code owners}, the peers with routes. */
     public void giveWayTo(List<Peer> owners) {
         if (absent.size() > 0) {
             OwnedSubnets owned = new OwnedSubnets(owners);
@@ -478,8 +494,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns the absent peers whose liveness probe is due. The caller must install routes to {@link #absentAddresses}
-     * before it sends the probes.
+     * Returns the absent peers whose liveness probe is due. Before it sends the probes, the caller must install the
+     * routes to the tunnel addresses that {@link #absentAddresses} lists.
      */
     public List<Advertisement> dueAbsent(long now) {
         return absent.due(peer -> true, now);
@@ -521,9 +537,9 @@ public final class MemberTable {
     }
 
     /**
-     * Returns whether to remove the routes that this agent found in the kernel at startup. Call it only if gossip has
-     * reached no other host, although {@link KeyProofs#GRACE} has passed since this agent noticed that a mesh key was
-     * deleted on this host. The routes might lead to hosts that have only the deleted key.
+     * Returns whether to remove the routes that this agent found in the kernel at startup, because they might lead to
+     * hosts that have only a deleted mesh key. Call it only if a mesh key was deleted on this host, and gossip has
+     * reached no other host in the 18 s ({@link KeyProofs#GRACE}) since this agent noticed that.
      *
      * @param hosts the number of hosts that those routes lead to
      */
@@ -536,16 +552,16 @@ public final class MemberTable {
     }
 
     /**
-     * Notes that this agent was paused, and could receive nothing, until {@code now}. Silent peers get the whole of
-     * {@link KeyProofs#GRACE} again to prove that they have a remaining mesh key after a key was deleted.
+     * Notes that this agent was paused, and could receive nothing, until {@code now}. If a mesh key was deleted, silent
+     * peers get the full 18 s ({@link KeyProofs#GRACE}) again to prove that they have one of the remaining keys.
      */
     public void interrupted(long now) {
         keyExpiry.interrupted(now);
     }
 
     /**
-     * Returns whether a mesh key was deleted on this host, and no peer has proven in time that it has one of the
-     * remaining keys.
+     * Returns whether the operator may have deleted the wrong mesh key on this host: since the deletion, no peer has
+     * proven in time that it has one of the remaining keys.
      */
     public boolean keyMayBeWrong() {
         return keyExpiry.keyMayBeWrong();
@@ -578,7 +594,7 @@ public final class MemberTable {
         return records.size() - absent.size();
     }
 
-    /** Returns the node IPs of absent peers that a peer with routes also advertises. */
+    /** Returns each node IP of an absent peer that an alive or silent peer has taken over. */
     private Set<Ipv4> takenNodeIps() {
         Set<Ipv4> ofAbsent = absent.peers().map(peer -> peer.advert.nodeIp()).collect(Collectors.toSet());
         return routed().map(peer -> peer.advert.nodeIp())
@@ -598,9 +614,9 @@ public final class MemberTable {
     }
 
     /**
-     * Returns all advertisements, including those that duplicate a name or fail {@link Policy#credible}. A silent peer
-     * loses its seniority once it has been silent for {@link Policy#hold}, or if it has been absent. This lets a live
-     * host take over its subnet.
+     * Returns the advertisements from which a pass decides who owns which subnet. They include duplicate names and
+     * invalid claims, which the pass rejects. A silent peer is returned without its seniority once it has been silent
+     * for the hold, or if it has been absent. This lets a live host take over its subnet.
      */
     public List<Advertisement> claims(long now) {
         List<Advertisement> adverts = new ArrayList<>(runs.others());
@@ -612,8 +628,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns the advertisement to use when choosing among the gateways of one outside network. If
-     * the sender of {@code advert} has not answered a liveness probe in time, the result has the lowest priority.
+     * Returns the form of {@code advert} to use when choosing among the gateways of one outside network. If its sender
+     * has not answered a liveness probe in time, the result has no seniority, so that another gateway is preferred.
      */
     public Advertisement advertised(Advertisement advert) {
         PeerRecord peer = routed(advert.name());
@@ -624,8 +640,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns the gateways of outside networks that have not answered a liveness probe in time. Other peers that
-     * advertise the same network should take over from them.
+     * Returns the silent gateways that have not answered a liveness probe in time. Each should yield, that is, leave
+     * the traffic for its outside network to another gateway of that network.
      */
     public Set<NodeName> yielding() {
         return silent.peers().filter(peer -> peer.yields).map(PeerRecord::name).collect(Collectors.toSet());
@@ -673,12 +689,12 @@ public final class MemberTable {
                 silent.peers().filter(peer -> peer.silence == Silence.ISOLATED).count();
     }
 
-    /** Counts the peers that this agent knows only from its state directory. */
+    /** Counts the peers that were restored from disk at startup, and have answered neither gossip nor a probe yet. */
     public int cached() {
         return (int) silent.peers().filter(peer -> peer.cached).count();
     }
 
-    /** Returns whether this agent knows the peer only from its state directory. */
+    /** Returns whether the peer was restored from disk at startup, and has answered neither gossip nor a probe yet. */
     public boolean isCached(NodeName name) {
         return records.get(name) instanceof Silent peer && peer.cached;
     }

@@ -40,14 +40,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeKeyCheck {
     /**
-     * This agent repeats its request that a host confirm an advertisement as its own at this interval. The interval
-     * leaves time for the previous request, which needs at least a second to succeed.
+     * The time between two requests that a host confirm a possibly forged advertisement as its own. It leaves time for
+     * the previous request, which needs at least a second to succeed.
      */
     static final Duration RETRY = Duration.ofSeconds(2);
 
     /**
-     * An advertisement appears in {@link #rejections()} only after {@link #filter} has withheld it for this long, so
-     * that gossip can first drop the outdated advertisement of an agent that has restarted.
+     * A possibly forged advertisement is reported as rejected only after it has been withheld for this long, so that
+     * gossip can first drop the outdated advertisement of an agent that has restarted.
      */
     static final Duration QUIET = Duration.ofSeconds(10);
 
@@ -57,10 +57,10 @@ public final class NodeKeyCheck {
      */
     static final Duration AFTER_ROTATION = Duration.ofMinutes(1);
 
-    /** One call of {@link #filter} verifies at most this many signatures. Further ones wait for a later call. */
+    /** At most this many signatures of advertisements are verified per list of members. The rest wait for the next. */
     static final int MAX_SIGNATURES = 1000;
 
-    /** One call of {@link #filter} asks at most this many hosts to confirm that an advertisement is their own. */
+    /** At most this many hosts are asked at a time to confirm that a possibly forged advertisement is their own. */
     static final int MAX_QUESTIONS = 20;
 
     private final MemberTable members;
@@ -68,7 +68,7 @@ public final class NodeKeyCheck {
     private final Exclusions exclusions;
     private final BiConsumer<Advertisement, Advertisement> confirm;
 
-    /** By boot id, since when each advertisement that is not accepted yet waits, and when to ask its sender next. */
+    /** By boot id: since when a possibly forged advertisement is withheld, and when to ask its sender to confirm it. */
     private Map<Long, Doubt> doubts = Map.of();
 
     private IdentityHashMap<Advertisement, Boolean> signatures = new IdentityHashMap<>();
@@ -166,14 +166,14 @@ public final class NodeKeyCheck {
         return exclusions.hasNews() ? OptionalLong.of(now) : dueAt;
     }
 
-    /** Returns the advertisements that this check has refused for at least {@link #QUIET}, each with the reason. */
+    /** Returns the advertisements that have been refused as possibly forged for ten seconds or more, with reasons. */
     public List<Rejection> rejections() {
         return rejections;
     }
 
     /**
      * Returns the hosts that get no routes after a change of the mesh key, until they prove that they have the new key
-     * or {@link #AFTER_ROTATION} has passed.
+     * or a minute has passed.
      */
     public List<NodeName> unconfirmed() {
         return unconfirmed;
@@ -185,9 +185,8 @@ public final class NodeKeyCheck {
         final List<Advertisement> winners = new ArrayList<>();
 
         /**
-         * The member table already uses these advertisements, but {@link #alive} has another one with the same host
-         * name for each. {@link #filter} must return both, so that the table's rules for duplicates pick the one in
-         * use.
+         * The accepted advertisements whose host name another advertisement in the filter's result also uses. The
+         * result must contain both, so that the member table's rules for duplicate names pick the accepted one.
          */
         final Set<Advertisement> preferred = new HashSet<>();
 
@@ -199,8 +198,8 @@ public final class NodeKeyCheck {
         final Set<NodeName> waiting = new TreeSet<>();
 
         /**
-         * True if several advertisements use the same new host name. The member table picks one of them, and {@link
-         * #filter} must run again to check the others against it.
+         * True if several advertisements use a host name that no peer has yet. The member table picks one of them, and
+         * the filter must run again to check the others against it.
          */
         boolean undecided;
 
@@ -239,8 +238,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Adds to {@link #alive} each advertisement in {@link #preferred} that is missing there because a member has
-         * overwritten it in gossip. Otherwise, the member table would use another advertisement for that host name.
+         * Puts an accepted advertisement back into the filter's result if a member has overwritten it in gossip and
+         * another advertisement uses its host name. Otherwise, the member table would route by that other one.
          */
         void addPreferred() {
             if (!preferred.isEmpty()) {
@@ -254,8 +253,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Asks hosts to confirm that they sent the advertisements that {@link #filter} withholds as possibly forged. A
-         * request is due at once and then every {@link #RETRY}; those that have been due longest are sent first.
+         * Asks hosts to confirm that they sent the advertisements that are withheld as possibly forged. A request is
+         * due at once and then every two seconds; those that have been due longest are sent first.
          */
         void ask() {
             questions.sort(Comparator.comparingLong(question -> question.doubt.askAt - now));
@@ -265,7 +264,7 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Returns whether both advertisements are equal. Seniority is ignored if {@code advert} has no rank yet. */
+        /** Returns whether both advertisements are equal. Seniority is ignored if {@code advert} has none yet. */
         @SuppressWarnings("ReferenceEquality") // An unchanged advertisement is usually the same object.
         private boolean isSame(Advertisement advert, Advertisement known) {
             return advert == known
@@ -408,8 +407,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Records that {@code advert} is not accepted yet. If it has overwritten the accepted advertisement {@code
-         * known} in gossip, {@link #filter} returns {@code known} in its place.
+         * Withholds {@code advert} as possibly forged, and reports {@code reason} if that lasts ten seconds. If it has
+         * overwritten the accepted advertisement {@code known} in gossip, the filter passes {@code known} in its place.
          */
         private Doubt doubt(Advertisement advert, @Nullable Advertisement known, String reason) {
             Doubt doubt = doubts.getOrDefault(advert.boot(), new Doubt(now, now));
@@ -444,7 +443,7 @@ public final class NodeKeyCheck {
             return runs.contains(advert.boot());
         }
 
-        /** Returns the known host with this node IP, or null. Among several hosts, the most senior one is returned. */
+        /** Returns the advertisement of the peer with this node IP, or null. Among several, the oldest claim wins. */
         private @Nullable Advertisement at(Ipv4 nodeIp) {
             if (byAddress == null) {
                 byAddress = members.peers().stream()
