@@ -17,10 +17,17 @@ import org.jspecify.annotations.Nullable;
  * the latest counts.
  */
 public final class EventQueue {
-    /** Limits the queued results of liveness probes. Fewer members than this can be probed at a time. */
+    /** The queue drops results of liveness probes beyond this number, which is more than a mesh has members. */
     private static final int MAX_ANSWERS = 20_000;
 
-    /** Holds all events since the previous batch. {@code gossip} is null if no list of members has arrived. */
+    /**
+     * All events that one call of {@code take} hands to the loop. Each flag says whether its event has occurred.
+     *
+     * @param gossip the newest list of members; null if none has arrived
+     * @param deleted silent peers whose machines were deleted
+     * @param confirmed advertisements whose agents have confirmed that they are not forged
+     * @param overrun whether the kernel has dropped netlink notifications
+     */
     public record Batch(
             @Nullable MembershipSnapshot gossip,
             List<Answer> answers,
@@ -38,17 +45,17 @@ public final class EventQueue {
     }
 
     /**
-     * Says how old the oldest gossip of a batch is, in nanoseconds of one monotonic clock. Both are empty without
-     * gossip.
+     * The arrival times of the oldest gossip in a batch of events, for measuring how fast the loop reacts. Both are
+     * nanoseconds of one monotonic clock, and empty if the batch has no gossip.
      *
      * @param gossipAt when that gossip arrived at this host
-     * @param queuedAt when that gossip entered this queue
+     * @param queuedAt when that gossip entered the loop's queue
      */
     record Times(OptionalLong gossipAt, OptionalLong queuedAt) {
         static final Times NONE = new Times(OptionalLong.empty(), OptionalLong.empty());
     }
 
-    /** The result of a liveness probe to the host of the peer {@code name}, whose run has the id {@code boot}. */
+    /** The result of a liveness probe to the host of the peer {@code name}, whose boot id is {@code boot}. */
     record Answer(NodeName name, long boot, Reachability reachability) {}
 
     private @Nullable MembershipSnapshot gossip;
@@ -66,7 +73,7 @@ public final class EventQueue {
         add(() -> gossip = snapshot);
     }
 
-    /** Queues a list of members. Its news reached this host at {@code eventAt}, in monotonic nanoseconds. */
+    /** Queues a member list for the loop. Its news reached this host at {@code eventAt} (monotonic nanoseconds). */
     public void gossip(MembershipSnapshot snapshot, long eventAt, long now) {
         add(() -> {
             gossip = snapshot;
@@ -78,7 +85,7 @@ public final class EventQueue {
         return known.isPresent() ? known : OptionalLong.of(time);
     }
 
-    /** Queues the result of a liveness probe to a peer's host. */
+    /** Queues for the loop the result of a liveness probe to the peer with this name and boot id. */
     public void answered(NodeName name, long boot, Reachability reachability) {
         add(() -> {
             if (answers.size() < MAX_ANSWERS) {
@@ -87,12 +94,12 @@ public final class EventQueue {
         });
     }
 
-    /** Reports that the machine of this silent peer was deleted, for example as a Node of a cluster. */
+    /** Tells the loop that the machine of a silent peer was deleted, for example from its Kubernetes cluster. */
     public void deleted(Advertisement advert) {
         add(() -> deleted.add(advert));
     }
 
-    /** Reports that the agent at the advertised address has confirmed {@code advert} as its own. */
+    /** Tells the loop that {@code advert} is not forged: the agent at its address was asked, and confirmed it. */
     public void confirmed(Advertisement advert) {
         add(() -> confirmed.add(advert));
     }
@@ -107,7 +114,7 @@ public final class EventQueue {
         add(() -> pathsChanged = true);
     }
 
-    /** Reports that the kernel has dropped notifications, so anything may have changed. */
+    /** Tells the loop that the kernel has dropped netlink notifications, so any link or route may have changed. */
     public void overrun() {
         add(() -> overrun = true);
     }
@@ -134,7 +141,7 @@ public final class EventQueue {
         notifyAll();
     }
 
-    /** Blocks for {@code nanos}, so that events collect in one batch. Only a stop or a leave ends the wait early. */
+    /** Blocks the loop for {@code nanos}, so that events share a pass. Only a request to stop or leave wakes it. */
     synchronized void rest(long nanos) throws InterruptedException {
         long start = System.nanoTime();
         for (long left = nanos; left > 0 && !stop && !leave; left = nanos - (System.nanoTime() - start)) {

@@ -13,16 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the problems that the loop reports in the status after each pass. */
 final class LoopProblems {
-    /**
-     * The status lists at most this many refused changes, because a kernel that refuses one often refuses thousands.
-     */
+    /** The status lists at most this many changes that the kernel has refused, because there may be thousands. */
     private static final int MAX_FAILURES = 16;
 
     private List<Problem> refused = List.of();
     private List<NodeName> unconfirmed = List.of();
 
     /**
-     * Returns the problems that exist after a pass.
+     * Returns the problems that the status shows after a pass, such as a refused route or a duplicate name.
      *
      * @param result null if the kernel could not be read or written. The changes that it refused earlier then still
      *     count
@@ -68,7 +66,7 @@ final class LoopProblems {
         return problems;
     }
 
-    /** Stores the hosts that must still prove the new mesh key. Returns whether that list has changed. */
+    /** Notes the new hosts that get no routes until they prove the new mesh key. Returns whether they changed. */
     boolean unconfirmed(List<NodeName> names) {
         boolean changed = !names.equals(unconfirmed);
         unconfirmed = names;

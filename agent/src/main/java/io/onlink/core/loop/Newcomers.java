@@ -7,10 +7,11 @@ import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.member.MemberTable;
 import java.util.List;
 
-/** Answers the newcomers, which are the members that want a subnet. The loop calls it in each pass. */
+/** Tells each newcomer whether this host objects to the subnet that it wants. The loop calls it in each pass. */
 public interface Newcomers extends MemberTable.Observer {
     /**
-     * Sends this host's answers, and returns the subnets that its advertisement must show as taken.
+     * Tells the newcomers whose wanted subnets are free that this host agrees. Returns the objections: the subnets that
+     * this host's advertisement must show as taken.
      *
      * @param adverts the advertisements of all other hosts
      * @param routed the peers that this host routes to

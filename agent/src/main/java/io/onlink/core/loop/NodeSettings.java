@@ -32,7 +32,8 @@ import java.util.Set;
  * @param holdLimitsTunnel whether {@code hold} also applies to silent peers whose hosts answer through the tunnel
  * @param keepWhenIsolated whether all routes stay while no other node is heard
  * @param resync the longest time between two passes
- * @param cachedPeersMaxAge how long peers of the previous run stay without news; zero to ignore them
+ * @param cachedPeersMaxAge how long the peers that the previous run has saved stay without news; zero to ignore them
+ * @param nexthops whether the routes of a large mesh may use the kernel's nexthop objects
  * @param version the agent's version, which other nodes see
  * @param features the capabilities that this node advertises, besides those of the carriers
  * @param httpPort the port at which this node serves metrics on its node IP; 0 if it does not
@@ -63,9 +64,9 @@ public record NodeSettings(
         Site site,
         Optional<NodeKeyPair> nodeKey) {
     /**
-     * Returns what this node advertises about its links. The tunnel's MTU is included only with an IPv6 subnet. IPv4
-     * probes find a peer's smaller MTU themselves, but IPv6 probes may not, because routers may fragment their outer
-     * packets.
+     * Returns the LANs, MTU, metrics port and site that this node advertises, given the kernel's state in {@code dump}.
+     * The tunnel's MTU is included only with an IPv6 subnet. IPv4 probes find a peer's smaller MTU themselves, but IPv6
+     * probes may not, because routers may fragment their outer packets.
      */
     public Attachment attachment(Dump dump) {
         int mtu = links.subnet(Family.IPV6)

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * @param result the changes to the kernel; null if the kernel could not be read or written
  * @param status the state after the pass
  * @param members the number of members in each state
- * @param overrun whether the kernel had dropped notifications before the pass
+ * @param overrun whether the kernel had dropped netlink notifications before the pass
  * @param repairs the changes that undid what another program did
  * @param newMtu the tunnel's new MTU, if the underlay's MTU has changed
  * @param news what gossip reported before the pass
- * @param peers the peers and their agents; after a failed pass, with the hops of the pass before
+ * @param peers the hops and the agent of each peer; after a failed pass, the hops are those of the pass before
  * @param paths gives the path probes' newest results, on any thread. A result that affects no route causes no pass
  */
 public record PassReport(
@@ -57,12 +57,12 @@ public record PassReport(
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns whether a timer caused this pass, and nothing has changed since the pass {@code before}. */
+    /** Returns whether observers may skip this pass: a timer caused it, and it changed nothing since {@code before}. */
     public boolean repeats(@Nullable PassReport before) {
         return trigger == Trigger.TIMER && result != null && result.applied().isEmpty() && endsAs(before);
     }
 
-    /** Returns whether this pass has only restored deleted routes, and ends in the same state as {@code before}. */
+    /** Returns whether this pass repaired only deleted routes, and kept the peers, hops and links of {@code before}. */
     public boolean onlyRestoresRoutes(@Nullable PassReport before) {
         return !repairs.isEmpty() && repairs.stream().allMatch(Change.AddRoute.class::isInstance) && endsAs(before);
     }
@@ -94,13 +94,13 @@ public record PassReport(
      * Holds what a pass has learned about the other members.
      *
      * @param alive the advertisements of all other members that gossip considers alive
-     * @param known one advertisement for each name whose claim counts, whether gossip hears that member or not
+     * @param known one advertisement for each alive or silent peer
      * @param absent the last claims of the hosts that have lost their routes, and may get them back without their
      *     agents
      * @param left the boot ids of the runs that gossip has seen leave
      * @param eventAt when the first gossip for this pass arrived, by {@link System#nanoTime}; empty if none did
      * @param departed the members that left or were removed
-     * @param rejections the rejections that this pass has logged: at most one a minute for each member and reason
+     * @param rejections the refused claims that this pass has logged: at most one a minute for each member and reason
      */
     public record News(
             List<Advertisement> alive,

@@ -7,12 +7,15 @@ import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Says when a pass is due without an event, and how long the loop rests before it takes the next event. Times are nanoseconds of a monotonic clock. */
+/**
+ * Says when a pass is due without an event, and how long the loop rests: it lets events wait for a while after a pass,
+ * so that they share the next one. Times are nanoseconds of a monotonic clock.
+ */
 final class PassSchedule {
     /** The loop rests this long per peer after a pass (0.5 s with 5,000 peers), so that events share a pass. */
     private static final Duration REST = Duration.ofNanos(100_000);
 
-    /** The loop rests this long per peer after events that needed no pass. */
+    /** After events that needed no pass, the loop waits this long per peer before it takes further events. */
     private static final Duration SHORT_REST = REST.dividedBy(5);
 
     private static final Duration LATER = Duration.ofSeconds(5);
@@ -26,26 +29,26 @@ final class PassSchedule {
         this.restUntil = now;
     }
 
-    /** Sets what the next pass is to achieve. A changed goal resets the delay of retries to the shortest one. */
+    /** Notes the advertisements ({@code goal}) of the next pass. If they changed, the retry backoff starts again. */
     void wants(Object goal) {
         retries.wants(goal);
     }
 
-    /** Asks for a pass within five seconds. */
+    /** Asks for a pass within five seconds, for news that changes only the status and no route. */
     void passLater(long now) {
         wanted.within(LATER, now);
     }
 
-    /** Starts the short rest that follows events which needed no pass. */
+    /** Notes that events needed no pass. The loop then waits 20 microseconds per peer before it takes more events. */
     void skipped(int peers, long now) {
         restUntil = now + SHORT_REST.toNanos() * peers;
     }
 
     /**
-     * Starts the rest after a pass, and schedules the next resync or retry.
+     * Schedules the resync or retry after a pass, and makes the loop wait 0.1 ms per peer before it takes more events.
      *
      * @param result null if the pass has failed
-     * @param linksDueAt when the links of carriers need the next pass
+     * @param linksDueAt when carriers need a pass, for example to delete an unused link; in monotonic nanoseconds
      */
     void passed(@Nullable ReconcileResult result, OptionalLong linksDueAt, int peers, long now) {
         restUntil = now + REST.toNanos() * peers;
@@ -64,7 +67,7 @@ final class PassSchedule {
         return Math.min(retries.next() - now, wanted.until(now));
     }
 
-    /** Returns the nanoseconds for which the loop must still rest; negative if the rest is over. */
+    /** Returns the nanoseconds that the loop must still wait before it takes events; negative if it need not wait. */
     long rest(long now) {
         return restUntil - now;
     }

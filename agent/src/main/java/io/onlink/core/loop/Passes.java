@@ -63,10 +63,10 @@ final class Passes {
     }
 
     /**
-     * Runs one pass, and returns its report. The caller must then call {@link #publish}.
+     * Runs one pass, and returns its report. The caller must then give the report to {@link #publish}.
      *
      * @param overrun whether the kernel has dropped netlink notifications
-     * @param gossipAt the arrival time of the first gossip message that led to this pass
+     * @param gossipAt when the first gossip that led to this pass arrived, in monotonic nanoseconds; empty if none did
      */
     PassReport run(Trigger trigger, boolean overrun, OptionalLong gossipAt, PassSchedule schedule) {
         long start = context.clock().getAsLong();

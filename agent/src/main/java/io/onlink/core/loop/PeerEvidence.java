@@ -17,7 +17,7 @@ final class PeerEvidence implements MemberTable.Evidence {
     /** The peers that this host routes to, as of the last successful pass. */
     PeerView view = PeerView.EMPTY;
 
-    /** Has the way (such as IPIP or WireGuard) that the last pass chose for each peer. */
+    /** Finds, by a peer's name, the way (such as IPIP or WireGuard) that the last pass chose for that peer. */
     PeerIndex index = PeerIndex.NONE;
 
     PeerEvidence(AgentContext context) {

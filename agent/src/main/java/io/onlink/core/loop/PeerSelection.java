@@ -61,8 +61,8 @@ final class PeerSelection {
     }
 
     /**
-     * Returns whether the cached choice of peers is based on {@code adverts}, and on the current set of gateways that
-     * have not answered a liveness probe in time.
+     * Returns whether the cached decision on which peers get routes is still valid. It is if {@code adverts} are
+     * unchanged, and so is the set of LAN gateways that have not answered a liveness probe in time.
      */
     boolean hasDecided(List<Advertisement> adverts) {
         return decided != null && decided.yielding.equals(members.yielding()) && decided.adverts.equals(adverts);

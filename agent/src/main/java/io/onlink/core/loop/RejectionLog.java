@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs refused claims: at most one line a minute for each member and reason, so that no member can flood the log. The
- * last line always shows the current state.
+ * Logs refused claims: at most one line a minute for each member and reason, so that no member can flood the log. A
+ * change within that minute is logged later, so the last line about a member ends up showing its current state.
  */
 final class RejectionLog {
-    /** The shortest time between two log lines about the same member and reason. */
+    /** The shortest time between two log lines that say that one member's claim is refused for the same reason. */
     static final Duration PERIOD = Duration.ofMinutes(1);
 
-    /** At most this many pairs of member and reason get their own log lines. All others share one line a minute. */
+    /** The log reports refused claims for at most this many pairs of member and reason. Others share one line. */
     static final int MAX_TOPICS = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
@@ -30,9 +30,10 @@ final class RejectionLog {
     private record Topic(String member, Rejection.@Nullable Reason reason) {}
 
     private static final class Entry {
-        /** The rejection's text as last logged. {@code previous} is its text in the last pass. Empty means accepted. */
+        /** Why the member's claim was refused, as the last log line gave it; empty if the claim was accepted then. */
         String logged = "";
 
+        /** Why the member's claim was refused in the last pass, logged or not; empty if the claim was accepted. */
         String previous = "";
         long loggedAt;
         boolean everLogged;
@@ -48,7 +49,7 @@ final class RejectionLog {
     }
 
     /**
-     * Logs the rejections that have appeared, changed or ended, as far as the rate limit allows.
+     * Logs which claims are newly refused, refused with another text, or accepted again, as the rate limit allows.
      *
      * @param rejections all claims that are refused now
      * @param nowNanos the time of a monotonic clock

@@ -11,16 +11,16 @@ import java.time.Duration;
 final class RepairBackoff {
     static final Duration SHORTEST = Duration.ofMillis(20);
 
-    /** The delay between repairs doubles up to this limit while another program keeps undoing them. */
+    /** While another program keeps undoing Onlink's changes, the delay between repairs doubles up to this limit. */
     static final Duration LONGEST = Duration.ofSeconds(1);
 
-    /** Limits the delay after a slow pass. A pass may be slow by chance, for example while the process was paused. */
+    /** After a slow pass, kernel notifications wait at most this long: the process may only have been paused. */
     static final Duration LONGEST_AFTER_SLOW_PASS = Duration.ofSeconds(5);
 
     /** Passes that kernel notifications cause may take at most 1/SHARE of the loop's time. */
     private static final int SHARE = 5;
 
-    /** If this many nanoseconds lie between two repairs, the delay is reset to {@link #SHORTEST}. */
+    /** After this many nanoseconds without a repair of drift, the backoff between repairs starts again at 20 ms. */
     private static final long QUIET = Duration.ofSeconds(5).toNanos();
 
     private long delay = SHORTEST.toNanos();
@@ -29,13 +29,13 @@ final class RepairBackoff {
     private long notBefore;
     private boolean started;
 
-    /** Returns the nanoseconds for which kernel notifications must still wait for a pass, or 0. */
+    /** Returns how many nanoseconds must still go by before a kernel notification may cause a pass, or 0. */
     long pause(long now) {
         return started ? Math.max(0, notBefore - now) : 0;
     }
 
     /**
-     * Computes, after a pass, how long the next kernel notifications must wait.
+     * Computes, after a pass, how long the loop waits before a kernel notification may cause the next pass.
      *
      * @param repair whether only notifications asked for the pass, and it had to change something
      * @param tookNanos the duration of the pass

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 final class RetrySchedule {
     static final Duration FIRST_RETRY = Duration.ofMillis(500);
 
-    /** Limits the delay to 8 s while the kernel cannot be read. */
+    /** While the kernel cannot be read, the delay before the next pass doubles this often, from 0.5 s to 8 s. */
     private static final int MAX_DOUBLINGS_UNREADABLE = 4;
 
     private final long resyncNanos;
@@ -35,7 +35,7 @@ final class RetrySchedule {
         this.next = nowNanos;
     }
 
-    /** Sets what the next pass is to achieve. A changed goal resets the delay of retries to the shortest one. */
+    /** Notes the advertisements ({@code goal}) of the next pass. If they changed, the retry backoff starts again. */
     void wants(Object goal) {
         if (!goal.equals(wanted)) {
             failures = 0;
@@ -51,7 +51,10 @@ final class RetrySchedule {
         unreadable++;
     }
 
-    /** Schedules a resync if the pass left nothing to do ({@code settled}), or else a retry of {@code refusals}. */
+    /**
+     * Schedules the next pass: a resync if the last pass left nothing to do ({@code settled}), or else an earlier retry
+     * with backoff. {@code refusals} are the changes that the kernel has refused; a new one resets the backoff.
+     */
     void after(boolean settled, Set<Change> refusals, long nowNanos) {
         unreadable = 0;
         int before = refused.containsAll(refusals) ? failures : 0;

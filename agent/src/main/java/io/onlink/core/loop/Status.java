@@ -39,7 +39,7 @@ public record Status(
     public static final Status STARTING =
             new Status(false, false, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
 
-    /** Returns whether this host can carry traffic: its tunnel is up, it knows all members, and it has all routes. */
+    /** Returns whether this host can carry traffic: it has its name, its tunnel, all members and all routes. */
     public boolean ready() {
         return current
                 && tunnelUp

@@ -5,11 +5,11 @@ import java.util.Locale;
 /** Says what has caused a pass. */
 public enum Trigger {
     STARTUP("at the start"),
-    /** Gossip, a probe or a feature has reported news. */
+    /** The pass was caused by news from gossip, from a probe or from a feature. */
     EVENT("after news from the mesh"),
-    /** The kernel has sent a notification. */
+    /** The pass was caused by the kernel's notification of a change, for example to a link or a route. */
     NETLINK("after a change on this host"),
-    /** A resync, a retry or another deadline was due. */
+    /** No event caused the pass: a resync, a retry or another deadline was due. */
     TIMER("at a scheduled check");
 
     private final String words;
@@ -18,7 +18,7 @@ public enum Trigger {
         this.words = words;
     }
 
-    /** Returns the words with which a log line names this cause. */
+    /** Returns the words with which a log line says why a pass ran, such as "after a change on this host". */
     String words() {
         return words;
     }

@@ -69,7 +69,7 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return run.identity().map(Identity::key);
     }
 
-    /** Returns whether the host forwards to a network outside the overlay. */
+    /** Returns whether the host offers at least one LAN, as its gateway or as a standby. */
     public boolean isGateway() {
         return !attachment().lans().isEmpty();
     }
@@ -97,8 +97,8 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
     }
 
     /**
-     * Returns whether the node is behind shared NAT. Its {@link Feature#BEHIND_SHARED_NAT} counts only with a public
-     * address in {@link Placeholder#RANGE}, because peers make that address unreachable.
+     * Returns whether the node is behind shared NAT, where no outside host can connect to it. The node's feature bit
+     * for that counts only if its public address is in {@link Placeholder#RANGE}, because peers make it unreachable.
      */
     public boolean isBehindSharedNat() {
         return attachment().site().nat().isPresent()
@@ -106,7 +106,7 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
                 && Placeholder.RANGE.contains(publicIp());
     }
 
-    /** Returns whether {@link #nodeIp} is a {@link Placeholder}. The node's neighbours see its private address. */
+    /** Returns whether this host knows the node by a placeholder: it is behind shared NAT in another network. */
     public boolean hasPlaceholder() {
         return isBehindSharedNat() && nodeIp().equals(publicIp());
     }
@@ -133,7 +133,7 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return attachment().site().nat().isPresent() ? publicIp() : gossipIp();
     }
 
-    /** Returns whether both advertisements have the same name, node IP and subnets. Their runs may differ. */
+    /** Returns whether {@code other} is from any run of the same host: name, node IP and subnets are equal. */
     public boolean isRunOf(Advertisement other) {
         return name.equals(other.name)
                 && nodeIp().equals(other.nodeIp())
@@ -165,7 +165,7 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return new Advertisement(name, run, claim.withSubnets(subnets, established), capabilities);
     }
 
-    /** Returns a copy whose node IP is {@code address}, one of the node's two {@link Site.Nat} addresses. */
+    /** Returns a copy whose node IP is {@code address}, the private or the public address of a node behind NAT. */
     Advertisement at(Ipv4 address) {
         return new Advertisement(name, run, claim.at(address), capabilities);
     }

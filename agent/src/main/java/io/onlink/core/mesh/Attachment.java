@@ -14,7 +14,7 @@ import java.util.List;
  * @param instances the instances of the services that the node offers
  */
 public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site, List<Instance> instances) {
-    /** The maximum number of LANs of one node. */
+    /** The maximum number of LANs that one node can offer to the mesh. */
     public static final int MAX_LANS = 8;
 
     public static final Attachment NONE = new Attachment(List.of(), 0, 0);
@@ -33,7 +33,7 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
         instances = List.copyOf(instances);
     }
 
-    /** Returns a copy without the {@code withdrawn} LANs. */
+    /** Returns a copy that does not offer the {@code withdrawn} LANs to the mesh. */
     public Attachment without(List<Prefix> withdrawn) {
         return new Attachment(
                 lans.stream().filter(lan -> !withdrawn.contains(lan)).toList(),
@@ -44,7 +44,7 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
                 instances);
     }
 
-    /** Returns a copy for a Node of this Kubernetes cluster. */
+    /** Returns a copy which advertises that the host is a Node of the Kubernetes cluster {@code id}. */
     public Attachment inCluster(int id) {
         return new Attachment(lans, mtu, httpPort, id, site, instances);
     }
@@ -54,17 +54,17 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
         return new Attachment(lans, mtu, httpPort, cluster, site, others);
     }
 
-    /** Creates the attachment of a host that offers no services. */
+    /** Creates what a host advertises about its links and ports, if it offers no services. */
     public Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site) {
         this(lans, mtu, httpPort, cluster, site, List.of());
     }
 
-    /** Creates the attachment of a host without NAT and without services. */
+    /** Creates what a host advertises about its links and ports, if it has no NAT and offers no services. */
     public Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster) {
         this(lans, mtu, httpPort, cluster, Site.NONE);
     }
 
-    /** Creates the attachment of a host outside Kubernetes, without NAT and without services. */
+    /** Creates what a host advertises about its links and ports, if it has no Kubernetes, NAT or services. */
     public Attachment(List<Prefix> lans, int mtu, int httpPort) {
         this(lans, mtu, httpPort, 0);
     }

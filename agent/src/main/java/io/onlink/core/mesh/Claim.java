@@ -9,13 +9,13 @@ import java.util.List;
 /**
  * The part of an {@link Advertisement} that asks for routes. {@code PeerView} admits or refuses the claim.
  *
- * @param nodeIp the gateway of the routes to the node. For a neighbour behind the same NAT, this is the private address
+ * @param nodeIp the next hop of routes to the node. For a neighbour behind the same NAT, this is the private address
  * @param subnets ascending; at most {@value Advertisement#MAX_SUBNETS}, or {@value Advertisement#MAX_SUBNETS_WITH_IPV6}
  *     with IPv6
  * @param seniority a node with a lower number has claimed its subnets earlier; 0 means that it has no rank yet
  * @param grant the authority's permission, not verified yet
  * @param established whether the run has seen the whole mesh and found its name unused
- * @param reservations the subnet that the node wants, and its answers to other nodes that choose a subnet
+ * @param reservations the subnet that the node wants, and the subnets that it tells newcomers not to take
  */
 public record Claim(
         Ipv4 nodeIp,
@@ -28,7 +28,7 @@ public record Claim(
         subnets = List.copyOf(subnets);
     }
 
-    /** Throws an {@link IllegalArgumentException} that names the node, if there are too many subnets. */
+    /** Throws an {@link IllegalArgumentException} if the node {@code name} claims more subnets than a node may. */
     void check(NodeName name) {
         int most = subnets.stream().anyMatch(subnet -> subnet.family() == Family.IPV6)
                 ? Advertisement.MAX_SUBNETS_WITH_IPV6

@@ -13,7 +13,7 @@ public enum Feature {
     DIRECT(0),
     /** The node accepts IPIP in UDP. */
     UDP(1),
-    /** The node asks for IPIP in UDP, even where plain IPIP passes. */
+    /** The node asks its peers to use the carrier IPIP in UDP, even where plain IPIP passes. */
     UDP_ALWAYS(2),
     /** The node creates a gre link to each peer that also advertises this feature. */
     GRE(3),
@@ -25,7 +25,7 @@ public enum Feature {
     KEY_EXCHANGE(6),
     /** The node encrypts by ESP with peers that do so too. A node without this feature may encrypt by WireGuard. */
     ENCRYPT(7),
-    /** The node sends and accepts encrypted packets only. */
+    /** The node requires encryption: it exchanges no overlay traffic with its peers in clear text. */
     ENCRYPT_REQUIRED(8),
     /** The node answers requests for its status, and says where it serves metrics. */
     REPORTS(9),
@@ -39,20 +39,21 @@ public enum Feature {
     RELAYS(13),
     /** The node is short-lived: when it loses its routes, its peers forget it as if it had left. */
     EPHEMERAL(14),
-    /** The node forgets lost short-lived hosts, and carries out the order of {@code onlink forget}. */
+    /** The node does not expect lost short-lived hosts back, and forgets a host when {@code onlink forget} says so. */
     FORGETS(15),
-    /** The node accepts IPv6 trials from a separate source address for each carrier. */
+    /** The node accepts IPv6 trials from one source address per carrier, so they pass reverse path filters. */
     TRIAL_SOURCES(16),
-    /** The node lowers the MTU of its routes until its probes arrive unfragmented. */
+    /** The node lowers the MTU of its route to a peer until its probes reach that peer unfragmented. */
     AVOIDS_FRAGMENTS(17),
-    /** The node has a bridge, at the first host address of the subnet that contains its tunnel address. */
+    /** The node has a bridge for its workloads, with the first host address of the node's subnet. */
     BRIDGE(18),
-    /** The node is choosing its subnet, and takes it sooner if all members send {@code SUBNET_ACK} (frame type 17). */
+    /** The node is a newcomer, and takes its wanted subnet sooner if all members agree with a {@code SUBNET_ACK}. */
     AWAITS_ACKNOWLEDGEMENTS(19),
-    /** The node probes a peer at once if that peer reports unanswered probes with frame type 18. */
+    /** When a peer reports that its probes to the node get no reply, the node probes that peer at once. */
     CHECKS_BACK(20),
     /**
-     * The node is behind shared NAT, advertises a {@link Placeholder}, and accepts {@code CALL_BACK} (frame type 19).
+     * The node is behind a NAT that lets no connection in, and advertises a {@link Placeholder}. A peer that has a long
+     * frame for the node can ask it to open a TCP connection ({@code CALL_BACK}, frame type 19).
      */
     BEHIND_SHARED_NAT(21),
     /**
@@ -62,14 +63,14 @@ public enum Feature {
     KNOWS_SHARED_NAT(22),
     /** A name server at the node's IPv4 tunnel address answers for the node's workloads. */
     DNS(23),
-    /** The node is choosing its subnet, and takes the oldest reserved subnet if no other subnet is free. */
+    /** The node is a newcomer. If no subnet is free, it takes the oldest one reserved for a host without routes. */
     KNOWS_RESERVATIONS(24),
-    /** The node passes on each {@code onlink remove} and each {@code onlink forget} that it learns of. */
+    /** When the node learns that a host was removed or forgotten by a command, it tells other members. */
     PASSES_NEWS(25);
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 
-    /** Caches the decoded sets by their bits, because thousands of nodes have the same features. */
+    /** Caches the feature set for each advertised bit mask, because thousands of nodes have the same features. */
     private static final Map<Integer, Set<Feature>> SETS = new ConcurrentHashMap<>();
 
     private final int mask;

@@ -32,7 +32,10 @@ public record HostAddress(Ipv4 shown, Optional<Ipv4> service, boolean behindNat)
                 true);
     }
 
-    /** The {@link #service} address, or else the {@link #shown} one. */
+    /**
+     * Returns the address at which to connect to the host, for example for metrics: its node IP, or behind shared NAT
+     * its tunnel address. If a host behind shared NAT has no subnet yet, the result is its private address.
+     */
     public Ipv4 reachedAt() {
         return service.orElse(shown);
     }

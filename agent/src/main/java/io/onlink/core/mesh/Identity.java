@@ -19,15 +19,18 @@ public record Identity(NodeKey key, long revision, Ipv4 gossipIp, byte[] encoded
     /** The length in bytes of the signature field that ends an encoded advertisement, with its tag and length. */
     public static final int SIGNATURE_FIELD = 3 + NodeKey.SIGNATURE;
 
-    /** The tag and length of the signature field. Another length would make the signature's bytes parse as fields. */
+    /**
+     * The bytes that must precede an advertisement's signature: its protobuf tag and length. With another length, the
+     * signature's bytes would parse as fields.
+     */
     private static final byte[] HEAD = {(byte) 0xba, 0x01, NodeKey.SIGNATURE};
 
-    /** Creates an identity without a signature. */
+    /** Creates the part of an advertisement that names the sender's node key, without a signature. */
     public Identity(NodeKey key, long revision, Ipv4 gossipIp) {
         this(key, revision, gossipIp, new byte[0]);
     }
 
-    /** Returns whether {@link #key} has signed the advertisement. The check takes about 0.1 ms. */
+    /** Returns whether the advertisement has a valid signature of its own node key. The check takes about 0.1 ms. */
     public boolean isSigned() {
         int length = encoded.length;
         return length > SIGNATURE_FIELD

@@ -13,15 +13,18 @@ import java.util.List;
  * @param addresses at most one of each family, IPv4 first
  */
 public record Instance(String service, List<Ip> addresses, Role role) {
-    /** The role tells the peers how to treat the instance. */
+    /** Says whether DNS answers for a service include an instance, and whether they may include others too. */
     public enum Role {
-        /** The instance is one of any number that serve the service together. */
+        /** The instance is one of any number that DNS returns together for the service's name. */
         REPLICA,
-        /** A replica that has the service's name as an alias, which suggests that it is the only instance. */
+        /** A replica whose container has the service's name as an alias. The same alias on two hosts gets a note. */
         ALIAS,
         /** The service allows only one active instance, and this is the instance that DNS answers with. */
         SINGLE,
-        /** The instance acts as {@link #SINGLE}, but its host has not heard the peers, so a real SINGLE wins. */
+        /**
+         * The instance assumes that it is the only active one, but its host has not heard the peers yet. DNS answers
+         * with it, unless another instance is {@link #SINGLE}.
+         */
         PRESUMED,
         /** The service allows only one active instance, and this instance waits until no other is active. */
         STANDBY,
@@ -39,12 +42,11 @@ public record Instance(String service, List<Ip> addresses, Role role) {
         }
     }
 
-    /** Creates a replica. */
+    /** Creates an instance that may serve its service together with any number of other instances. */
     public Instance(String service, List<Ip> addresses) {
         this(service, addresses, Role.REPLICA);
     }
 
-    /** Returns this instance with another role. */
     public Instance as(Role other) {
         return new Instance(service, addresses, other);
     }

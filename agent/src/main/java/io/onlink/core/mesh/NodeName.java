@@ -11,7 +11,7 @@ public final class NodeName implements Comparable<NodeName> {
     /** Longest name, in characters: a DNS label (RFC 1035 section 2.3.4). */
     public static final int MAX_LENGTH = 63;
 
-    /** The DNS suffix that other programs append to a node's name to resolve it. */
+    /** The DNS suffix {@code .onlink}, with which programs resolve a node's name, as in {@code web1.onlink}. */
     public static final String DOMAIN = ServiceNames.DOMAIN;
 
     private final String text;
@@ -22,6 +22,8 @@ public final class NodeName implements Comparable<NodeName> {
     private final int hash;
 
     /**
+     * Creates a node name, and checks its syntax.
+     *
      * @param text 1 to 63 characters of {@code A-Z a-z 0-9 . _ -}, safe in logs and metric labels
      * @throws IllegalArgumentException if the text is invalid, with a message for the user
      */
@@ -39,14 +41,14 @@ public final class NodeName implements Comparable<NodeName> {
         return text;
     }
 
-    /** The text before the first dot. */
+    /** Returns the node's name up to the first dot, such as {@code web1} for {@code web1.example.com}. */
     public String firstLabel() {
         return text.split("\\.", 2)[0];
     }
 
     /**
-     * Returns the names that a user can mean by {@code word}. That is the name that equals the word, with or without
-     * {@link #DOMAIN}. If there is none, the result has all names whose first label is the word.
+     * Returns which of the node names a user can mean by typing {@code word}. That is the name that equals the word,
+     * with or without {@code .onlink}. If there is none, the result has all names with the word before their first dot.
      */
     public static List<NodeName> called(String word, Collection<NodeName> names) {
         List<NodeName> exact = names.stream()
@@ -95,7 +97,7 @@ public final class NodeName implements Comparable<NodeName> {
         return text;
     }
 
-    /** Returns the command that makes a duplicate name unique, by appending the host's {@code address} to it. */
+    /** Returns the {@code onlink set} command to suggest for a duplicate name. It appends {@code address} to it. */
     public String renaming(Ipv4 address) {
         String end = "-" + address.toString().replace('.', '-');
         String label = firstLabel();

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * Another node with at least one accepted subnet, to which this host has routes.
  *
- * @param nodeIp the gateway of the routes to the peer
+ * @param nodeIp the next hop of the routes to the peer
  * @param subnets the accepted subnets, ascending, not empty
  * @param mtu the path MTU through the tunnel, in bytes; 0 for the tunnel's own MTU
  * @param features the features that the peer advertises
@@ -83,10 +83,10 @@ public record Peer(
     }
 
     /**
-     * Returns the address at which the peer's host itself answers: its bridge address, or else its tunnel address. The
-     * address is always in one of the peer's subnets.
+     * Returns the overlay address to which the peer's name resolves: its bridge address, or else its tunnel address.
+     * The result is empty if the peer has no subnet of this family.
      *
-     * @param isProbed tests whether probes go to this tunnel address; it selects among several subnets of the family
+     * @param isProbed whether this host probes a tunnel address. Of several subnets, one with a probed address is used
      */
     public Optional<Ip> address(Family family, Predicate<Ip> isProbed) {
         Prefix chosen = null;
@@ -99,7 +99,6 @@ public record Peer(
                 .map(subnet -> features.contains(Feature.BRIDGE) ? subnet.firstHost() : subnet.tunnelAddress());
     }
 
-    /** Returns a copy with another path MTU. */
     public Peer withMtu(int bytes) {
         return bytes == mtu ? this : new Peer(name, nodeIp, subnets, bytes, features, tunnelMtu, lanRoutes, nat);
     }

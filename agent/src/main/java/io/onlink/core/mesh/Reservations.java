@@ -5,28 +5,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What nodes tell each other while one of them chooses its subnet. No route depends on these values, and agents of
- * version 0.1.0 ignore them.
+ * The part of an advertisement in which a newcomer names the subnet that it wants, and other nodes object. No route
+ * depends on these values, and agents of version 0.1.0 ignore them.
  *
  * @param wanted the subnet that this node chooses if no other node objects
  * @param wantedIpv6 the IPv6 subnet that this node takes together with a wanted IPv4 subnet
- * @param held the subnets of which this node tells choosing nodes that they have an owner, at most {@value #MAX_HELD}
+ * @param held the subnets that this node reports to newcomers as having an owner, at most {@value #MAX_HELD}
  */
 public record Reservations(Optional<Prefix> wanted, Optional<Prefix> wantedIpv6, List<Held> held) {
-    /** The maximum number of held subnets that one node advertises. Other nodes may advertise further ones. */
+    /** One advertisement tells newcomers of at most this many taken subnets. Other nodes may name further ones. */
     public static final int MAX_HELD = 4;
 
-    /** The value of a node that wants no subnet and reports no held subnets. */
+    /** The part of an advertisement for a node that neither wants a subnet nor objects to a newcomer's choice. */
     public static final Reservations NONE = new Reservations(Optional.empty(), List.of());
 
     /**
-     * A subnet that this node knows to belong to another node, although that node does not claim it at present.
+     * Tells newcomers that a subnet belongs to a node, although gossip shows no claim to it at present.
      *
      * @param owner the node that has, or had, the subnet
-     * @param age above 0 if the subnet has no route, and is only reserved. The oldest reservation has the highest age
+     * @param age 0 if no other node may take the subnet. Otherwise the subnet is only reserved for a host without
+     *     routes, and this is its rank: the oldest reservation has the highest number
      */
     public record Held(NodeName owner, Prefix subnet, int age) {
-        /** Creates a held subnet with the age 0, which no other node may take. */
+        /** Creates the notice to newcomers that only {@code owner} may take {@code subnet}. */
         public Held(NodeName owner, Prefix subnet) {
             this(owner, subnet, 0);
         }
@@ -39,12 +40,12 @@ public record Reservations(Optional<Prefix> wanted, Optional<Prefix> wantedIpv6,
         held = List.copyOf(held);
     }
 
-    /** Creates reservations without an additional IPv6 subnet. */
+    /** Creates the value for a node that wants at most one subnet, and tells newcomers that {@code held} are taken. */
     public Reservations(Optional<Prefix> wanted, List<Held> held) {
         this(wanted, Optional.empty(), held);
     }
 
-    /** Returns whether a wanted subnet of either family overlaps {@code subnet}. */
+    /** Returns whether the node is a newcomer whose wanted IPv4 or IPv6 subnet overlaps {@code subnet}. */
     public boolean wants(Prefix subnet) {
         return wanted.filter(subnet::overlaps).isPresent()
                 || wantedIpv6.filter(subnet::overlaps).isPresent();

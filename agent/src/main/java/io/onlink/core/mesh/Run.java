@@ -6,15 +6,15 @@ import java.util.Optional;
  * The part of an {@link Advertisement} that describes the agent's process, from its start to its end.
  *
  * @param boot the boot id, which identifies the run; never 0
- * @param generation grows with each start of the node's agent
+ * @param generation grows with each start of the node's agent, so that peers can tell which run is the latest
  * @param gossipPort TCP and UDP, 1 to 65535
  * @param version of the agent, for display; up to {@value #MAX_VERSION_LENGTH} printable ASCII characters
- * @param identity empty for an agent without node keys
+ * @param identity the node key and its signature; empty for an agent without node keys
  */
 public record Run(long boot, long generation, int gossipPort, String version, Optional<Identity> identity) {
     public static final int MAX_VERSION_LENGTH = 64;
 
-    /** Throws an {@link IllegalArgumentException} that names the node, if a value is out of range. */
+    /** Throws an {@link IllegalArgumentException} if the boot id, gossip port or version of the node is invalid. */
     void check(NodeName name) {
         if (boot == 0) {
             throw new IllegalArgumentException("boot id 0 of node " + name + " is reserved");
@@ -35,7 +35,7 @@ public record Run(long boot, long generation, int gossipPort, String version, Op
         return new Run(boot, generation, gossipPort, version, Optional.of(key));
     }
 
-    /** Whether this run has started later: it has the higher generation, or else the higher boot id. */
+    /** Returns whether this run counts as the later one: its generation is higher, or in a tie its boot id. */
     boolean supersedes(Run other) {
         return generation != other.generation
                 ? Long.compareUnsigned(generation, other.generation) > 0
@@ -44,8 +44,8 @@ public record Run(long boot, long generation, int gossipPort, String version, Op
 
     /**
      * Returns whether the advertisement with this run may replace the one with {@code other}: it is from a later run,
-     * or from the same run with at least the same revision. An equal revision is allowed, because an earlier release
-     * stores an advertisement without the parts that it does not know.
+     * or from the same run and not older. An equally old one is allowed, because an earlier release stores an
+     * advertisement without the parts that it does not know.
      */
     public boolean follows(Run other) {
         return boot == other.boot ? revision() >= other.revision() : supersedes(other);

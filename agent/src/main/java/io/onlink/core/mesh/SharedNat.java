@@ -4,12 +4,12 @@ import io.onlink.base.inet.Ipv4;
 import java.util.Optional;
 
 /**
- * Says whether shared NAT lies between this host and a peer, and whether the pair needs a relay because of that.
+ * Says whether shared NAT, which lets no connection in, lies between this host and a peer, and what follows from that.
  *
  * @param here whether this host is behind shared NAT, and the peer is outside its private network
  * @param there the peer's private address, if the peer is behind shared NAT and its node IP is a {@link Placeholder}
  * @param needsRelay whether neither host can open a path to the other
- * @param expectsRelay whether a relay is normal for the pair: it needs one, or the outside host has a private address
+ * @param expectsRelay whether a relay deserves no warning: the pair needs one, or the outside host's address is private
  * @param beside whether both hosts name the same private network, and one of them is behind shared NAT. No NAT is
  *     between them then, unless that host has moved
  */
@@ -17,12 +17,15 @@ public record SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, 
     public static final SharedNat NONE = new SharedNat(false, Optional.empty(), false, false);
     public static final SharedNat BESIDE = new SharedNat(false, Optional.empty(), false, false, true);
 
-    /** Creates the value for two hosts that are not {@link #beside} each other in one private network. */
+    /** Describes the NAT between this host and a peer, unless both are in one private network behind shared NAT. */
     public SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, boolean expectsRelay) {
         this(here, there, needsRelay, expectsRelay, false);
     }
 
-    /** Returns the shared NAT between this host and a peer. {@code advert} must be {@link Site#localize localized}. */
+    /**
+     * Returns which of the two hosts is behind shared NAT as seen from the other, and whether they need a relay. The
+     * peer's {@code advert} must have the node IP at which this host reaches the peer ({@link Site#localize}).
+     */
     public static SharedNat between(Advertisement self, Advertisement advert) {
         boolean here = self.isBehindSharedNat()
                 && !self.attachment().site().isNear(advert.attachment().site());

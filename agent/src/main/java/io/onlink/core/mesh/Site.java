@@ -38,7 +38,10 @@ public record Site(String network, Optional<Nat> nat) {
         return advert.at(isNear(other) ? addresses.privateIp : addresses.publicIp);
     }
 
-    /** Returns whether both sites name the same private network, or have the same two NAT addresses. */
+    /**
+     * Returns whether two nodes use each other's private addresses: they have the same network name, or the same
+     * private and public address.
+     */
     boolean isNear(Site other) {
         return (!network.isEmpty() && network.equals(other.network)) || (nat.isPresent() && nat.equals(other.nat));
     }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * @param keep saves a new list for the agent's next run, without blocking the caller
  */
 public record Stored<T>(List<T> last, Consumer<List<T>> keep) {
-    /** Returns an instance whose list is empty, and which discards every list that it is asked to save. */
+    /** Returns a store that keeps nothing across restarts: it loads an empty list, and discards what is saved. */
     public static <T> Stored<T> nowhere() {
         return new Stored<>(List.of(), list -> {});
     }

@@ -19,36 +19,36 @@ import java.util.function.UnaryOperator;
  */
 public record ClaimPolicy(
         List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<? extends Approver> approver, Networks networks) {
-    /** Highest valid generation and seniority. No honest node gets this far, and one more does not overflow. */
+    /** A claim with a higher generation or seniority is refused. No honest node gets here, and +1 cannot overflow. */
     public static final long MAX_COUNT = 1L << 62;
 
     public ClaimPolicy {
         overlay = List.copyOf(overlay);
     }
 
-    /** An approver decides what each host may claim. It gives the same answers on all hosts. */
+    /** Decides which name, addresses and subnets a host may claim, as grants do. All hosts get the same answers. */
     public interface Approver {
         /** Returns why the host may not have its name, its addresses or its subnets, or nothing if it may. */
         Optional<Rejection> refuse(Advertisement advert);
 
-        /** Returns whether the host may attract the traffic for this prefix. */
+        /** Returns whether the sender of {@code advert} has permission to be the gateway of the LAN {@code prefix}. */
         boolean allows(Advertisement advert, Prefix prefix);
 
-        /** Returns whether the approval of this host names the host's node key. */
+        /** Returns whether the grant in {@code advert} is valid only for one node key. */
         boolean namesKey(Advertisement advert);
     }
 
-    /** Hosts can forward to networks outside the overlay. This interface decides which host gets that traffic. */
+    /** Decides which host is the gateway of each LAN, and so gets the traffic for that network outside the overlay. */
     public interface Networks {
-        /** Returns the ranges in which this host accepts routes to such networks. */
+        /** Returns the prefixes of the setting {@code accept-lans}. A peer's LAN gets a route only inside them. */
         List<Prefix> accepted();
 
         /**
-         * Returns {@code view} with the routes to the networks outside the overlay added.
+         * Returns {@code view} with each offered LAN assigned to its gateway, and with the routes to those LANs.
          *
          * @param adverts the advertisements of all hosts, this one included
-         * @param advertised gives an advertisement the rank that counts among gateways; see {@code
-         *     MemberTable.advertised}
+         * @param advertised returns an advertisement with the seniority that counts in the choice of a gateway. A host
+         *     that has not answered a liveness probe in time ranks last
          */
         PeerView add(
                 PeerView view,
@@ -57,7 +57,7 @@ public record ClaimPolicy(
                 UnaryOperator<Advertisement> advertised);
     }
 
-    /** Returns whether an approver has tied this host's name to its node key. */
+    /** Returns whether the mesh checks grants, and the grant in {@code advert} ties its sender's name to a node key. */
     public boolean namesKey(Advertisement advert) {
         return approver.isPresent() && approver.get().namesKey(advert);
     }
@@ -73,7 +73,7 @@ public record ClaimPolicy(
         return approver.flatMap(one -> one.refuse(advert));
     }
 
-    /** Returns the rejection of a whole claim. */
+    /** Returns a rejection of all subnets in {@code advert}, with {@code text} for the user. It is never empty. */
     public static Optional<Rejection> refused(Advertisement advert, Reason reason, String text) {
         return Optional.of(new Rejection(advert.name().text(), reason, text, advert.subnets()));
     }

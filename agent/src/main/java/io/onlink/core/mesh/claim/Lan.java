@@ -10,17 +10,17 @@ import java.util.List;
  * @param gateways the nodes that offer it, not empty. The first one gets the traffic, and the others stand by
  */
 public record Lan(Prefix prefix, List<NodeName> gateways, Use use) {
-    /** What this host does with a LAN. */
+    /** Says whether this host routes to a LAN that the mesh offers, and if not, why. */
     public enum Use {
         /** This host routes to the LAN through its gateway. */
         ROUTED,
-        /** This host is on the LAN itself, or on a network with the same addresses. */
+        /** The LAN needs no route: this host is on the LAN itself, or on a network with the same addresses. */
         CONNECTED,
         /** A network of this host is a part of the LAN, so the LAN gets no route. */
         COVERS_LOCAL,
-        /** The LAN is outside {@code accept-lans}. */
+        /** The LAN gets no route, because it is outside the prefixes of this host's setting {@code accept-lans}. */
         NOT_ACCEPTED,
-        /** The LAN overlaps the overlay or an older LAN, or the grant of the node does not cover it. */
+        /** The LAN gets no route: it overlaps the overlay or an older LAN, or the offering node's grant lacks it. */
         INVALID
     }
 

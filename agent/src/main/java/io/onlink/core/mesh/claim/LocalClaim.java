@@ -17,16 +17,17 @@ import java.util.Optional;
 /**
  * Keeps this node's own advertisement up to date.
  *
- * <p>The generation is kept above that of earlier runs. The seniority records when this node claimed its subnets,
- * relative to other nodes. A new node claims no subnets while another host keeps its name.
+ * <p>The generation, by which peers recognize a node's latest run, is kept above that of earlier runs. The seniority
+ * records when this node claimed its subnets, relative to other nodes. A new node claims no subnets while another host
+ * keeps its name.
  */
 public final class LocalClaim {
-    /** How long a new host still gives way to another one with its name. Both may have joined at the same moment. */
+    /** For this long after its start, a new host gives way to another with its name: both may have joined at once. */
     public static final Duration TRIAL = Duration.ofMinutes(1);
 
     /**
-     * A node with a node key does not raise its generation above that of a run at or beyond this limit. If it reached
-     * the highest generation, peers could not tell its runs from replays.
+     * A node normally raises its generation (its count of starts) above that of any other run with its name. With a
+     * node key, it ignores runs from this limit on: at the highest generation, peers could not tell runs from replays.
      */
     private static final long MAX_FOLLOWED = 1L << 40;
 
@@ -37,13 +38,13 @@ public final class LocalClaim {
     /** Whether this node keeps its subnets if another host uses its name. Peers tell the two apart by node key. */
     private boolean keepsName;
 
-    /** Advertisements of this node's former runs that gossip still has. */
+    /** The advertisements of this node's earlier runs that gossip still lists. This run must outrank them. */
     private List<Advertisement> formerRuns = List.of();
 
     /** Other live hosts with this node's name. */
     private List<Advertisement> namesakes = List.of();
 
-    /** The {@link #namesakes} that appeared too recently to count; see {@link RecentDuplicates}. */
+    /** Hosts that have just begun to use this node's name. They cannot win it yet, as they may be stale gossip. */
     private List<Advertisement> recent = List.of();
 
     public LocalClaim(Advertisement first, ClaimPolicy rules) {
@@ -53,12 +54,15 @@ public final class LocalClaim {
         this.keepsName = first.key().isPresent() && first.seniority() != 0;
     }
 
-    /** Notes that {@link #TRIAL} is over. An established node with a node key then defends its name. */
+    /**
+     * Ends the first minute, in which this node would give up its name to another host. If the node has a node key and
+     * has found its name unused, it keeps its subnets from here on, even if another host uses the name.
+     */
     public void keepName() {
         keepsName |= now.key().isPresent() && now.established();
     }
 
-    /** Returns the advertisement that the other nodes are told at present. */
+    /** Returns the advertisement that this node gossips. It has no subnets while another host keeps its name. */
     public Advertisement now() {
         return now;
     }
@@ -82,11 +86,11 @@ public final class LocalClaim {
     }
 
     /**
-     * Returns the snapshot without this node's earlier runs, which are the members with its name and node IP. They are
-     * remembered for {@link #reconsider}. They must not count as peers, because their host always answers, even if this
-     * host is isolated.
+     * Returns gossip's list of members without this node's earlier runs, which have its name and node IP. They are
+     * remembered, so that this run can take their seniority. They must not count as peers, because their host always
+     * answers, even if this host is isolated.
      *
-     * @param recent members that do not count yet ({@link RecentDuplicates}); the result omits them too
+     * @param recent members that have just begun to use another host's name; the result omits them too
      */
     public MembershipSnapshot others(MembershipSnapshot news, Collection<Advertisement> recent) {
         List<Advertisement> sameName = news.alive().stream()
@@ -114,10 +118,10 @@ public final class LocalClaim {
     }
 
     /**
-     * Updates the generation, the seniority and the claimed subnets. The generation becomes higher than that of every
-     * earlier run, and of every other host that uses this node's name wrongly, because agents of version 0.1.0 believe
-     * the highest. A claim without seniority takes that of an earlier run with the same subnets. Otherwise it ranks
-     * after all other members as soon as they are known.
+     * Updates the generation, the seniority and the subnets in this node's advertisement. The generation, which marks a
+     * node's latest run, becomes higher than that of every earlier run. It also passes that of every other host that
+     * uses this node's name wrongly, because agents of version 0.1.0 believe the highest. A claim without seniority
+     * takes that of an earlier run with the same subnets, or else ranks after all other members once they are known.
      *
      * <p>Generation and seniority stop at {@link ClaimPolicy#MAX_COUNT}, because other nodes refuse anything above. Two
      * claims with the same seniority are ordered by name.
@@ -165,7 +169,7 @@ public final class LocalClaim {
     }
 
     /**
-     * Puts this host's current {@link Attachment} into the advertisement.
+     * Puts this host's current LANs, MTU, metrics port and service instances into its advertisement.
      *
      * @return whether the advertisement has changed and needs to be sent
      */

@@ -85,7 +85,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
             return new Ownership(byName, rejections);
         }
 
-        /** The valid claim that counts for each name. */
+        /** Returns one valid advertisement for each name, and records a rejection for invalid and duplicate ones. */
         private List<Advertisement> validClaims(Collection<Advertisement> adverts) {
             List<Advertisement> valid = new ArrayList<>();
             for (Advertisement advert : adverts) {

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The accepted peers, and the claims that were rejected.
+ * The peers that this host routes to, and the claims that it has refused.
  *
  * <p>{@link Ownership} first decides which node owns which subnet, with the same result on every node. Only then are
  * claims checked against this host's own addresses and networks, so that these cannot change the ownership. If this
@@ -30,13 +30,12 @@ import java.util.stream.Stream;
  * @param peers ordered by name
  * @param rejections ordered by member
  * @param lans the LANs that peers or this node offer
- * @param absent absent peers, with their tunnel addresses as subnets. Only these get routes, for liveness probes
+ * @param absent absent peers, with only their tunnel addresses as subnets, so that liveness probes have a route
  */
 public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans, List<Peer> absent) {
     /** The maximum number of members with accepted claims; those with the newest claims are rejected. */
     public static final int MAX_MEMBERS = 10_000;
 
-    /** The view without peers and without rejections. */
     public static final PeerView EMPTY = new PeerView(List.of(), List.of());
 
     public PeerView {
@@ -46,12 +45,12 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
         absent = List.copyOf(absent);
     }
 
-    /** Creates a view without absent peers. */
+    /** Holds the accepted peers, the refused claims and the offered LANs, when no peer is absent. */
     public PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> lans) {
         this(peers, rejections, lans, List.of());
     }
 
-    /** The accepted peer with this name. */
+    /** Returns the peer with this name, if this host has accepted its claim. */
     public Optional<Peer> named(NodeName name) {
         int index =
                 Collections.binarySearch(peers, new Peer(name, Ipv4.ANY, List.of()), Comparator.comparing(Peer::name));
@@ -71,7 +70,10 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 });
     }
 
-    /** The rejections that the host {@code self} reports. If its own claim has lost, it does not blame the winner. */
+    /**
+     * Returns the refused claims that this host, named {@code self}, shows to its user. If its own claim has lost a
+     * conflict, the result omits the other hosts that were refused for overlapping this host's subnet.
+     */
     public List<Rejection> reportedBy(String self) {
         if (!hasLost(self)) {
             return rejections;
@@ -89,19 +91,19 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
                 : Stream.concat(peers.stream(), absent.stream()).toList();
     }
 
-    /** Creates a view without LANs and without absent peers. */
+    /** Holds the accepted peers and the refused claims, when no LAN is offered and no peer is absent. */
     public PeerView(List<Peer> peers, List<Rejection> rejections) {
         this(peers, rejections, List.of());
     }
 
-    /** Accepts or rejects the claims of all other nodes, and returns the resulting view. */
+    /** Decides to which of the nodes in {@code adverts} this host routes, and why it refuses the other claims. */
     public static PeerView of(LocalConstraints here, Collection<Advertisement> adverts) {
         return of(here, adverts, UnaryOperator.identity());
     }
 
     /**
-     * Accepts or rejects the claims of all other nodes. {@code advertised} gives each advertisement the rank that
-     * counts in the choice of a LAN's gateway; see {@code MemberTable.advertised}.
+     * Decides to which of the nodes in {@code adverts} this host routes, and why it refuses the other claims. {@code
+     * advertised} returns an advertisement with the seniority that counts in the choice of a LAN's gateway.
      */
     public static PeerView of(
             LocalConstraints here, Collection<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
@@ -126,7 +128,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
         return here.rules().networks().add(new PeerView(peers, local.rejections), here, all, advertised);
     }
 
-    /** Rejects what conflicts with this host's own addresses and networks, even if another node owns it. */
+    /** Refuses a peer's node IP or subnet that conflicts with this host's own addresses and networks. */
     private static final class LocalCheck {
         private final LocalConstraints here;
         private final List<Rejection> rejections;
