@@ -23,13 +23,13 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 final class FailureDetector {
-    /** The number of members that are asked to ping a target that does not answer: SWIM's k. */
+    /** The number of members that are asked to ping a member that has not answered this node's own ping: SWIM's k. */
     static final int HELPERS = 3;
 
-    /** The maximum number of successors on the ring to probe in one period, if several in a row do not answer. */
+    /** The most members that a node probes in one period, as it widens its search for members that died together. */
     private static final int MAX_TARGETS = 8;
 
-    /** The maximum number of ping requests of other members that await an ack. */
+    /** The most pings that this node has open on behalf of other members. Further ping requests are ignored. */
     private static final int MAX_RELAYS = 4096;
 
     private static final class Probe {
@@ -42,7 +42,7 @@ final class FailureDetector {
         long failedAt;
         boolean indirectSent;
 
-        /** Whether only one ping was sent, without a pause of this process: only then is the round trip known. */
+        /** Whether the ack will give a true round-trip time: the ping was not resent, nor this process paused. */
         boolean measurable = true;
 
         Probe(Member target, long now, LocalHealth health) {
@@ -66,7 +66,10 @@ final class FailureDetector {
         }
     }
 
-    /** A ping that this node has sent as a helper. The target's ack is passed on to {@code requester}. */
+    /**
+     * A ping that this node has sent for {@code requester} to the member with the boot id {@code target}. The requester
+     * gets the ack under its own number {@code seq}, or a nack at the time {@code nackAt}.
+     */
     private record Relay(Contact requester, int seq, long target, long nackAt) {}
 
     private final MembershipRules membership;
@@ -77,10 +80,10 @@ final class FailureDetector {
     private final RoundTrips roundTrips = new RoundTrips();
     private int lastSeq;
 
-    /** How many members to probe per period. It doubles with each silent target, and an ack resets it to 1. */
+    /** How many members to probe per period. It doubles when a ping times out, and an ack resets it to 1. */
     private int targets = 1;
 
-    /** Whether this process was paused since the last period began. */
+    /** Whether this process was paused in the current probe period. A timeout then starts no extra probes. */
     private boolean stalled;
 
     private long lastHeardAt;
@@ -135,7 +138,7 @@ final class FailureDetector {
         silent.forEach(target -> membership.suspectUnanswered(now, target.boot()));
     }
 
-    /** Resends a probe's ping in case it was lost, and asks helpers after {@link Timing#PROBE_TIMEOUT}. */
+    /** Resends an unanswered ping when that is due, and once asks other members to ping the same target. */
     private void repeat(long now, int seq, Probe probe) {
         if (Timing.due(probe.resendAt, now)) {
             probe.resendAt = now + membership.health.scaled(Timing.PING_RESEND);
@@ -173,7 +176,7 @@ final class FailureDetector {
         }
     }
 
-    /** Tells a suspect that it is suspected, so that it can refute that. */
+    /** Pings a suspect with the news that it is suspected, if that ping is due, so that it can refute the news. */
     private void pingSuspect(long now, long boot, Suspicion suspicion) {
         Member suspect = membership.members.get(boot);
         if (suspect != null && Timing.due(suspicion.pingAt, now)) {
@@ -192,7 +195,7 @@ final class FailureDetector {
         due.forEach(boot -> membership.suspectUnanswered(now, boot));
     }
 
-    /** Pings each member that has a doubtful record with that record. The member's ack carries the true record. */
+    /** Pings members about which others have sent possibly forged news. Each one's ack carries its true record. */
     private void verifyRecords(long now) {
         if (membership.hasToVerify() && Timing.due(nextVerifyAt, now)) {
             nextVerifyAt = now + Timing.VERIFY;
@@ -293,12 +296,12 @@ final class FailureDetector {
         }
     }
 
-    /** Returns how long an ack can take at present, in nanoseconds. See {@link RoundTrips#responseTimeout}. */
+    /** Returns how many nanoseconds an ack can take, judged by recent round trips; 0 before the first ack. */
     long responseTimeout() {
         return roundTrips.responseTimeout();
     }
 
-    /** Returns the time at which {@link #tick} next has work, or {@link Timing#NEVER}. */
+    /** Returns when the next ping or timeout is due, in monotonic nanoseconds, or {@link Timing#NEVER}. */
     long deadline() {
         long next = membership.isAlone() ? Timing.NEVER : nextPeriodAt;
         next = membership.hasToVerify() ? Timing.earlier(next, nextVerifyAt) : next;

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  * SWIM protocol only piggybacks updates on pings and acks.
  */
 final class GossipRounds {
-    /** This many members receive updates in one round. */
+    /** The number of random members to which a node sends its queued broadcasts in one gossip round. */
     static final int FANOUT = 3;
 
     /** A node immediately tells this many members when its own membership record changes. */
@@ -52,8 +52,8 @@ final class GossipRounds {
     }
 
     /**
-     * Queues the news that a member has left the mesh to be gossiped a second time. This is done once for each such
-     * message that this node received before the time {@code until}. The method does this work at most once a second.
+     * Broadcasts once more each leave of a member that this node heard of before the time {@code until}, for members
+     * that missed the news. Each leave is repeated only once, and the search for them runs at most once a second.
      */
     private void repeatLeaves(long until) {
         if (until - leavesRepeatedUntil < Timing.PROBE_INTERVAL) {

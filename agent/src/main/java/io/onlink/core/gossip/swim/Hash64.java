@@ -1,10 +1,10 @@
 package io.onlink.core.gossip.swim;
 
-/** Mixes the bits of a number; every node gets the same result. */
+/** A 64-bit hash that is the same on every node, so that all can order members alike and compare member lists. */
 final class Hash64 {
     private Hash64() {}
 
-    /** The finalizer of SplitMix64 (Steele, Lea, Flood 2014), a bijection. */
+    /** Hashes a number with the finalizer of SplitMix64 (Steele, Lea, Flood 2014). No two numbers collide. */
     static long of(long number) {
         long z = number + 0x9e3779b97f4a7c15L;
         z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;

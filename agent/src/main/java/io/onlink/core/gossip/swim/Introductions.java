@@ -6,31 +6,34 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a slow seed hand its newcomers over to other members. A slow seed answers a handshake only after the newcomer
- * has stopped waiting. So the seed asks a member to contact the newcomer, which costs the seed one message and has no
- * deadline.
+ * Lets an overloaded seed hand joining nodes over to other members. Such a seed answers a handshake only after the
+ * joining node has stopped waiting. So the seed asks a member to contact that node. This <em>introduction</em> costs
+ * the seed one message and has no deadline.
  *
  * <p>The request is a {@link Message.PingRequest} with the sequence number {@value #SEQ} and an unknown member as its
  * target. Agents up to 0.4.0 ignore it.
  */
 final class Introductions {
-    /** The sequence number that marks an introduction. Probes count from a random number, so they rarely use it. */
+    /**
+     * A ping request with this sequence number asks the receiver to contact a joining node for a slow seed. Probes
+     * count from a random number, so they rarely use this one.
+     */
     static final int SEQ = 0;
 
-    /** The minimum time between two introductions of one newcomer. The member's handshake has ended by then. */
+    /** A slow seed hands the same joining node to a member at most once in this time, which outlasts a handshake. */
     private static final long PAUSE = TimeUnit.SECONDS.toNanos(5);
 
-    /** The limit of introductions per {@link #PAUSE}. Those that this node requests and performs count together. */
+    /** The most joining nodes in 5 s that this node hands to other members or contacts for a slow seed, in total. */
     private static final int MAX_NEWCOMERS = 256;
 
     private final MembershipRules membership;
     private final AntiEntropy antiEntropy;
     private final Outbox outbox;
 
-    /** When each newcomer was last introduced, by its boot id. */
+    /** When each joining node, by boot id, was last handed from a slow seed to a member. It limits repetitions. */
     private final Map<Long, Long> introducedAt = new LinkedHashMap<>();
 
-    /** The member that was heard last. It gets the requests, because it is running and needs no handshake. */
+    /** The member heard last. It runs and needs no handshake, so a slow seed asks it to contact joining nodes. */
     private @Nullable Contact latest;
 
     Introductions(MembershipRules membership, AntiEntropy antiEntropy, Outbox outbox) {
@@ -43,14 +46,14 @@ final class Introductions {
         latest = member;
     }
 
-    /** Asks a member to contact a newcomer that has repeated its handshake because this seed was too slow. */
+    /** Asks another member to contact a joining node that has repeated its handshake, as this seed was too slow. */
     void waiting(long now, Contact newcomer) {
         if (latest != null && isDue(now, newcomer)) {
             outbox.send(latest, new Message.PingRequest(SEQ, newcomer));
         }
     }
 
-    /** Starts a sync with a newcomer at a seed's request. The newcomer answers, and then asks for the member list. */
+    /** Contacts a joining node at the request of a slow seed, so that the node gets the member list from here. */
     void requested(long now, Contact newcomer) {
         if (isDue(now, newcomer)) {
             antiEntropy.sendDigest(newcomer);

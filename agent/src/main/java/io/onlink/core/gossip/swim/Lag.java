@@ -13,13 +13,13 @@ public final class Lag {
     private long worst;
     private long worstBefore;
 
-    /** Records that the thread woke {@code nanos} later than planned. A negative delay counts as 0. */
+    /** Records, for the metrics, that a thread's timer ran {@code nanos} late. A negative delay counts as 0. */
     public synchronized void late(long now, long nanos) {
         advance(now);
         worst = Math.max(worst, nanos);
     }
 
-    /** Returns the longest delay in the current and the previous window of 30 seconds, in nanoseconds. */
+    /** Returns the most nanoseconds by which a timer of the measured thread was late in the last 30 to 60 s. */
     public synchronized long worst(long now) {
         advance(now);
         return Math.max(worst, worstBefore);

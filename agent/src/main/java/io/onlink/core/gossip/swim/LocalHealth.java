@@ -9,10 +9,10 @@ package io.onlink.core.gossip.swim;
  * <p>The time between its probes grows too. Otherwise many starved agents keep each other busy with probes.
  */
 final class LocalHealth {
-    /** The score of the least healthy node. A healthy node has the score 0. */
+    /** The worst local health score; 0 is healthy. A node multiplies its probe timeouts by its score plus one. */
     static final int WORST = 4;
 
-    /** The factor by which timeouts grow at the highest {@link Overload}. */
+    /** The factor by which probe timeouts grow when this process is most short of CPU time; see {@link Overload}. */
     private static final double OVERLOADED = 10;
 
     final Overload overload = new Overload();
@@ -27,12 +27,12 @@ final class LocalHealth {
         score = Math.min(WORST, score + 1);
     }
 
-    /** Returns a timeout multiplied by the score plus one, or by up to {@value #OVERLOADED} under overload. */
+    /** Lengthens a timeout for poor local health: up to 5 times, or up to 10 times if CPU time is short. */
     long scaled(long nanos) {
         return Math.max(nanos * (score + 1), (long) (nanos * OVERLOADED * overload.delay() / Overload.MAX_DELAY));
     }
 
-    /** Returns the score, from 0 (healthy) to {@value #WORST}. */
+    /** Returns the local health, from 0 (healthy) to {@value #WORST}. Probe timeouts grow with it. */
     int score() {
         return score;
     }

@@ -3,30 +3,31 @@ package io.onlink.core.gossip.swim;
 import java.util.List;
 
 /**
- * One node's record of one member, which messages also carry. The record of a suspect or dead member has a short form
- * without payload and proof.
+ * What a node knows about one member, as stored in its member list and sent in gossip. The record of a suspect or dead
+ * member has a short form without payload and proof.
  *
  * @param contact the member's address and boot id, which is never 0
  * @param incarnation the version of the record within one boot id, 0 to {@value #MAX_INCARNATION}. Only the member
  *     itself raises it (SWIM section 4.2)
  * @param payload the member's encoded advertisement, at most {@value #MAX_PAYLOAD} bytes
- * @param proof the secret leave token if the member has left, otherwise that token's {@link Bytes#commitment}
+ * @param proof the hash ({@link Bytes#commitment}) of the member's secret leave token. Once the member has left, it is
+ *     the token itself, which proves that the leave is not forged
  * @param accusers boot ids of the members whose probes of this suspect have failed, at most {@value #MAX_ACCUSERS}
  */
 public record Member(Contact contact, long incarnation, State state, Bytes payload, Bytes proof, List<Long> accusers) {
-    /** Longest payload, in bytes. */
+    /** The maximum size of a member's encoded advertisement, in bytes. */
     public static final int MAX_PAYLOAD = 1024;
 
     /** The highest valid incarnation. Forged records raise an incarnation only in small steps, and never this far. */
     public static final long MAX_INCARNATION = 1L << 48;
 
-    /** The maximum number of accusers in one record. */
+    /** The most accusers that a suspect's record lists. More would not shorten the suspicion's timeout. */
     public static final int MAX_ACCUSERS = 4;
 
-    /** Upper bound of the encoded size without payload, proof and accusers, in bytes. */
+    /** The most bytes that an encoded member needs for its fixed fields, such as address, boot id and incarnation. */
     private static final int FIELDS = 40;
 
-    /** Upper bound of the encoded size of any member, in bytes. */
+    /** The most bytes that one member's record takes in a message. It tells how many records surely fit into one. */
     static final int MAX_SIZE = FIELDS + MAX_PAYLOAD + Bytes.TOKEN_LENGTH + 8 * MAX_ACCUSERS;
 
     public Member {
@@ -52,29 +53,29 @@ public record Member(Contact contact, long incarnation, State state, Bytes paylo
         return contact.boot();
     }
 
-    /** Returns whether this record has the short form, which omits the payload and proof that receivers know. */
+    /** Returns whether this is a short record of a suspect or dead member: no advertisement and no leave proof. */
     boolean isBrief() {
         return proof.size() == 0;
     }
 
-    /** Returns a copy of this record with the state {@code other} and the accusers {@code by}. */
+    /** Returns a copy of this member's record in the state {@code other}; {@code by} has the accusers' boot ids. */
     Member withState(State other, List<Long> by) {
         return new Member(contact, incarnation, other, payload, proof, by);
     }
 
-    /** Returns this record for a broadcast: without payload and proof if the member is suspect or dead. */
+    /** Returns the record to broadcast. For a suspect or dead member, it omits advertisement and leave proof. */
     Member forBroadcast() {
         return state == State.SUSPECT || state == State.DEAD
                 ? new Member(contact, incarnation, state, Bytes.EMPTY, Bytes.EMPTY, accusers)
                 : this;
     }
 
-    /** Returns this record for a receiver that may not know the member. Only dead members omit payload and proof. */
+    /** Returns the record for anti-entropy, whose receiver may not know the member. It is shortened only if dead. */
     Member forSync() {
         return state == State.DEAD ? forBroadcast() : this;
     }
 
-    /** A hash that is equal on nodes that know the same about a present member. It ignores suspicion, which is temporary. */
+    /** Returns a hash of this record, with which nodes compare member lists. It ignores the state and accusers. */
     long fingerprint() {
         long address = (long) contact.ip().bits() << 16 ^ contact.port();
         long content = Hash64.of(incarnation ^ Hash64.of(payload.hash() ^ Hash64.of(proof.hash())));

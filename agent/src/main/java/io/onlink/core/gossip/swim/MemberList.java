@@ -15,22 +15,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores all present (alive or suspect) members including this node, the tombstones of dead and departed members, and
- * the addresses at which members were lost.
+ * the rejoin targets.
  *
- * <p>The list is divided into buckets by boot id. Each has a hash, the sum of its members' fingerprints, so that two
- * nodes can find the differences between their lists without sending them. The hashes do not cover tombstones.
+ * <p>The list is divided into buckets by boot id. Each has a hash, the sum of the hashes of its members' records, so
+ * that two nodes can find the differences between their lists without sending them. The hashes omit tombstones.
  */
 final class MemberList {
-    /** Number of buckets; a set of buckets is a bit mask in a {@code long}. */
+    /** Anti-entropy compares the member list in this many parts, so a set of parts fits the bits of a long. */
     static final int BUCKETS = 64;
 
     /**
-     * The maximum number of present members. Further members are ignored. The limit is above the number of hosts that
-     * get routes, so that the first surplus hosts can be told why they are refused.
+     * The maximum number of alive and suspect members. Further members are ignored. The limit is above the number of
+     * hosts that get routes, so that the first surplus hosts can be told why they are refused.
      */
     static final int MAX_MEMBERS = 12_000;
 
-    /** The maximum number of bytes of all payloads together; updates beyond it are ignored. */
+    /** The most bytes of all members' advertisements together. A member or update that exceeds it is ignored. */
     static final int MAX_PAYLOADS = 4 << 20;
 
     /**
@@ -43,10 +43,10 @@ final class MemberList {
     /** The maximum number of tombstones; the oldest is removed first. */
     static final int MAX_TOMBSTONES = 1024;
 
-    /** The maximum number of addresses of lost members; the oldest is removed first. */
+    /** The maximum number of rejoin targets; the oldest is removed first. */
     static final int MAX_LOST = 1024;
 
-    /** The maximum number of members that {@link #leftSince} returns. */
+    /** The most departed members that are named in one message to a member that has missed their leaves. */
     static final int MAX_LEFT = 256;
 
     private static final class Entry {
@@ -64,19 +64,19 @@ final class MemberList {
     /**
      * What is remembered of a dead or departed member.
      *
-     * @param since when the member was declared dead, or left
+     * @param since when the member was declared dead, or left, in monotonic nanoseconds
      * @param confirmedIncarnation the highest incarnation that was heard from the member itself
-     * @param commitmentConfirmed whether the commitment to its leave token was heard from the member itself
+     * @param commitmentConfirmed whether the member itself has sent the hash of the secret that proves its leave
      */
     record Tombstone(Member member, long since, long confirmedIncarnation, boolean commitmentConfirmed) {}
 
     private final Map<Long, Entry> entries = new HashMap<>();
     private final List<Member> present = new ArrayList<>();
 
-    /** The present members, ordered by the hash of their boot id. Each member probes its successor on this ring. */
+    /** The alive and suspect members by the hash of their boot id. Each probes the next one in this cyclic order. */
     private final TreeMap<Long, Member> ring = new TreeMap<>();
 
-    /** How many present members there are at each address; more than one if agents have restarted there. */
+    /** The number of alive or suspect members at each address and port; above 1 if an agent has restarted there. */
     private final Map<Contact, Integer> addresses = new HashMap<>();
 
     private final Map<Long, Tombstone> tombstones = new LinkedHashMap<>();
@@ -89,7 +89,7 @@ final class MemberList {
         return (int) (Hash64.of(~boot) & BUCKETS - 1);
     }
 
-    /** Returns the record of the present member or the tombstone with this boot id, or null if there is neither. */
+    /** Returns the record of the member with this boot id, even if it is dead or has left, or null if unknown. */
     @Nullable
     Member get(long boot) {
         Entry entry = entries.get(boot);
@@ -102,21 +102,21 @@ final class MemberList {
         return tombstones.get(boot);
     }
 
-    /** The highest incarnation that this node has heard from the member itself; 0 before the first. */
+    /** Returns the highest incarnation that this member has sent itself, or 0. It limits what others can forge. */
     long confirmedIncarnation(long boot) {
         Entry entry = entries.get(boot);
         Tombstone tombstone = tombstones.get(boot);
         return entry != null ? entry.confirmedIncarnation : tombstone != null ? tombstone.confirmedIncarnation : 0;
     }
 
-    /** Returns whether the member itself, not only others, has sent the stored commitment to its leave token. */
+    /** Returns whether the member itself, not only others, has sent the hash of the secret that proves its leave. */
     boolean isCommitmentConfirmed(long boot) {
         Entry entry = entries.get(boot);
         Tombstone tombstone = tombstones.get(boot);
         return entry != null ? entry.commitmentConfirmed : tombstone != null && tombstone.commitmentConfirmed;
     }
 
-    /** Notes that a member has sent its own record, which confirms the record's incarnation and commitment. */
+    /** Notes that a member has sent this record itself, so its incarnation and leave proof are not forged. */
     void confirm(Member own) {
         Entry entry = entries.get(own.boot());
         if (entry != null) {
@@ -125,7 +125,7 @@ final class MemberList {
         }
     }
 
-    /** Returns whether this record can be added, or replace the member's stored record, within the size limits. */
+    /** Returns whether storing this record keeps the list within its limits of members and advertisement bytes. */
     boolean hasRoomFor(Member member) {
         Entry entry = entries.get(member.boot());
         int before = entry == null ? 0 : entry.member.payload().size();
@@ -220,22 +220,22 @@ final class MemberList {
         addresses.merge(member.contact().anyBoot(), sign, (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b));
     }
 
-    /** Removes tombstones older than {@link Timing#TOMBSTONE}. */
+    /** Forgets the members that died or left more than an hour ago ({@link Timing#TOMBSTONE}). */
     void expireTombstones(long now) {
         tombstones.values().removeIf(tombstone -> now - tombstone.since > Timing.TOMBSTONE);
     }
 
     /**
-     * Returns the addresses of members that were declared dead, each with the time of that loss. These entries outlive
-     * the tombstones, because a network partition can last for days.
+     * Returns the rejoin targets, each with the time at which its member was declared dead, in monotonic nanoseconds.
+     * These entries outlive the tombstones, because a network partition can last for days.
      */
     Map<Contact, Long> lost() {
         return lost;
     }
 
     /**
-     * Returns at most {@value #MAX_LOST} distinct addresses: those of present members, then those of the most recently
-     * lost members. If there are too many, each of the two groups is guaranteed half of the places.
+     * Returns up to {@value #MAX_LOST} distinct addresses for the next run to contact: those of alive or suspect
+     * members, then those of the most recently lost ones. If there are too many, each group is guaranteed half.
      */
     List<Contact> rejoinTargets() {
         int ofLost = Math.min(lost.size(), MAX_LOST - Math.min(addresses.size(), MAX_LOST / 2));
@@ -245,22 +245,22 @@ final class MemberList {
                 .toList();
     }
 
-    /** Returns the hash of the whole list. It is equal on all nodes that know the same present members. */
+    /** Returns a hash of all alive and suspect members. Acks carry it, so that nodes notice differing lists. */
     long hash() {
         return hash;
     }
 
-    /** Returns the sum of the fingerprints of the present members in one bucket. */
+    /** Returns the hash of the alive and suspect members in one of the 64 parts that anti-entropy compares. */
     long hash(int bucket) {
         return bucketHashes[bucket];
     }
 
-    /** Number of present members, this node included. */
+    /** Returns the number of alive and suspect members, this node included. */
     int size() {
         return present.size();
     }
 
-    /** Returns the present members, including this node. The result is not a copy, so it shows later changes. */
+    /** Returns the alive and suspect members, including this node. It is not a copy, so it shows later changes. */
     List<Member> present() {
         return present;
     }
@@ -270,8 +270,8 @@ final class MemberList {
     }
 
     /**
-     * Returns the last {@value #MAX_LEFT} members that have left since the given time. A member whose next run is
-     * present is omitted: a receiver that hears of the leave before the new run would briefly remove the routes.
+     * Returns the last {@value #MAX_LEFT} members that have left since this time, for a member that missed the news. A
+     * member whose agent runs again is omitted: a receiver that hears of the leave first would briefly remove routes.
      */
     List<Member> leftSince(long since) {
         List<Member> left = tombstones.values().stream()
@@ -286,7 +286,7 @@ final class MemberList {
         return addresses.containsKey(address.anyBoot());
     }
 
-    /** Returns the members and tombstones in the buckets whose bits are set in {@code mask}, by bucket. */
+    /** Returns the members and tombstones by bucket (a 64th of the list), for the buckets set in {@code mask}. */
     SortedMap<Integer, List<Member>> inBuckets(long mask) {
         SortedMap<Integer, List<Member>> found = new TreeMap<>();
         Stream.concat(present.stream(), tombstones.values().stream().map(Tombstone::member))
@@ -296,7 +296,10 @@ final class MemberList {
         return found;
     }
 
-    /** The next member on the ring after {@code self} that is alive and not in {@code skip}; null if there is none. */
+    /**
+     * Returns the member that {@code self} probes: the next alive one in the cyclic order of hashed boot ids, or null
+     * if there is none. {@code self} and the members to {@code skip} are boot ids.
+     */
     @Nullable
     Member successor(long self, Set<Long> skip) {
         Map.Entry<Long, Member> next = ring.higherEntry(Hash64.of(self));
@@ -314,7 +317,10 @@ final class MemberList {
         return null;
     }
 
-    /** Whether {@code self} is one of the {@code nearest} members before {@code other} on the ring, not counting suspects. */
+    /**
+     * Returns whether {@code self} is among the {@code nearest} alive members before {@code other} in the cyclic order
+     * of hashed boot ids. Those members ping {@code other} when it is suspected. Both arguments are boot ids.
+     */
     boolean isPredecessor(long self, long other, int nearest) {
         Map.Entry<Long, Member> before = ring.lowerEntry(Hash64.of(other));
         int alive = 0;
@@ -333,8 +339,8 @@ final class MemberList {
     }
 
     /**
-     * Returns {@code count} distinct random members, except those with the boot ids {@code self} and {@code other}.
-     * Random draws can yield fewer. A list of at most {@code count + 2} members yields all except these two.
+     * Returns up to {@code count} distinct random alive or suspect members, except those with the boot ids {@code self}
+     * and {@code other}. A list of at most {@code count + 2} members yields all except these two.
      */
     List<Member> random(int count, long self, long other, RandomGenerator random) {
         if (present.size() <= count + 2) {

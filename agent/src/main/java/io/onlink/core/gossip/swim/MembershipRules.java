@@ -25,10 +25,10 @@ final class MembershipRules {
      */
     static final long MAX_INCARNATION_STEP = 1L << 10;
 
-    /** The limit of members that await {@link #verify}. Others are added when their doubtful record arrives again. */
+    /** The most members queued for a ping that checks possibly forged news about them. Others wait for a repeat. */
     private static final int MAX_TO_VERIFY = 16;
 
-    /** The maximum size of {@link #returned}. A member that is dropped from it is not told who has left meanwhile. */
+    /** The most members, back after being declared dead, that wait to be told who has left the mesh meanwhile. */
     private static final int MAX_RETURNED = 1024;
 
     final MemberList members = new MemberList();
@@ -40,10 +40,10 @@ final class MembershipRules {
     private final Map<Long, Member> toVerify = new LinkedHashMap<>();
     private final Bytes leaveToken;
 
-    /** The former tombstones of members that came back from the state dead, until their next message arrives. */
+    /** The tombstones, by boot id, of members that proved alive after all. Each is told who has left since then. */
     private final Map<Long, MemberList.Tombstone> returned = new LinkedHashMap<>();
 
-    /** Departed members that the message being handled calls suspect or dead, so its sender missed their leave. */
+    /** Members that have left, but that the last message called suspect or dead. Its sender is told of the leaves. */
     private final List<Member> missedLeaves = new ArrayList<>();
 
     private Member self;
@@ -58,7 +58,6 @@ final class MembershipRules {
         members.put(self, now);
     }
 
-    /** This node's own record. */
     Member self() {
         return self;
     }
@@ -68,12 +67,12 @@ final class MembershipRules {
         return version;
     }
 
-    /** When the member list last changed. */
+    /** Returns when the member list last changed, in monotonic nanoseconds. */
     long changedAt() {
         return changedAt;
     }
 
-    /** Whether no other member is present. */
+    /** Returns whether this node knows no other member that is alive or suspect. */
     boolean isAlone() {
         return members.size() <= 1;
     }
@@ -101,20 +100,20 @@ final class MembershipRules {
         }
     }
 
-    /** After a long pause of this process, marks all other members as unconfirmed, and drops their queued updates. */
+    /** After a pause of this process of over 5 s, stops spreading news of each member until it is heard of again. */
     void afterLongStall(long now) {
         unconfirmed.afterLongStall(now, self.boot(), members.present());
         broadcasts.removeIf(boot -> unconfirmed.contains(now, boot));
     }
 
-    /** Stores and broadcasts a new record of this node, with the incarnation {@code above + 1}. */
+    /** Stores and broadcasts this node's record with this advertisement, and the incarnation {@code above + 1}. */
     void updateSelf(long now, Bytes payload, long above) {
         self = new Member(self.contact(), above + 1, State.ALIVE, payload, self.proof(), List.of());
         replace(self, now);
         broadcasts.add(self.boot());
     }
 
-    /** Marks this node's own record as left, and puts the secret leave token into it as proof. */
+    /** Marks this node's own record as left, and reveals in it the secret that proves the leave to other members. */
     void leave(long now) {
         self = asLeft(self, leaveToken);
         replace(self, now);
@@ -135,7 +134,7 @@ final class MembershipRules {
         return true;
     }
 
-    /** Applies a record about another member, and returns whether it was news. If {@code own}, the member sent it. */
+    /** Applies a record of another member, and returns whether it was news. {@code own} means it is first-hand. */
     private boolean mergeOther(long now, Member heard, boolean own) {
         Member known = members.get(heard.boot());
         if (known != null && (known.state() == State.LEFT || heard.state() == State.LEFT)) {
@@ -191,26 +190,26 @@ final class MembershipRules {
         }
     }
 
-    /** Removes and returns the doubtful records. Each member is pinged with its record, and acks with the true one. */
+    /** Removes and returns the records of members about which news may be forged, so the caller can ask each one. */
     List<Member> takeToVerify() {
         List<Member> taken = List.copyOf(toVerify.values());
         toVerify.clear();
         return taken;
     }
 
-    /** Whether {@link #takeToVerify} would return any. */
+    /** Returns whether a member must still be pinged to check possibly forged news about it. */
     boolean hasToVerify() {
         return !toVerify.isEmpty();
     }
 
-    /** Returns the departed members that received messages have called suspect or dead since the last call. */
+    /** Removes and returns the members that have left, but that a sender has called suspect or dead, to tell it. */
     List<Member> takeMissedLeaves() {
         List<Member> taken = List.copyOf(missedLeaves);
         missedLeaves.clear();
         return taken;
     }
 
-    /** Removes and returns the former tombstone of a member that came back from the state dead, or returns null. */
+    /** Returns, only once, the tombstone of a member that was declared dead and has proved alive; otherwise null. */
     MemberList.@Nullable Tombstone takeReturned(long boot) {
         return returned.remove(boot);
     }
@@ -219,7 +218,7 @@ final class MembershipRules {
         return new Member(member.contact(), member.incarnation(), State.LEFT, Bytes.EMPTY, token, List.of());
     }
 
-    /** Returns the record in the state dead. It drops the payload, which a member that is alive would send again. */
+    /** Returns the member's record as dead, without the advertisement. A member that lives would send that again. */
     private static Member asDead(Member member) {
         return new Member(
                 member.contact(), member.incarnation(), State.DEAD, Bytes.EMPTY, member.proof(), member.accusers());
@@ -253,7 +252,7 @@ final class MembershipRules {
         return true;
     }
 
-    /** Applies a report that a member is suspect or dead. Returns whether it contains anything new. */
+    /** Applies another node's news that a member is suspect or dead. Returns whether it contains anything new. */
     private boolean mergeSuspicion(long now, Member heard) {
         Member known = members.get(heard.boot());
         if (!isAccusation(heard)
@@ -268,7 +267,7 @@ final class MembershipRules {
         return newlyDead || news;
     }
 
-    /** Starts a suspicion of the member, or adds accusers to it. Returns whether anything has changed. */
+    /** Starts a suspicion of the member, or adds the accusers' boot ids to it. Returns whether anything changed. */
     private boolean suspect(long now, Member known, List<Long> accusers) {
         Suspicion suspicion = suspicions.get(known.boot());
         boolean started = suspicion == null;
@@ -305,7 +304,7 @@ final class MembershipRules {
         }
     }
 
-    /** Declares dead the suspects whose timeout is over. */
+    /** Declares dead the suspects that have not refuted their suspicion in time, and broadcasts that. */
     void expireSuspicions(long now) {
         List<Long> due = new ArrayList<>();
         suspicions.forEach((boot, suspicion) -> {
@@ -323,7 +322,7 @@ final class MembershipRules {
         }
     }
 
-    /** Declares a member dead without a suspicion. It is not broadcast, because each member gets the evidence itself. */
+    /** Declares a member dead at once, as its run is known to be over. Each node learns that without a broadcast. */
     void end(long now, long boot) {
         Member known = members.get(boot);
         if (known != null && known.state().present() && boot != self.boot()) {

@@ -2,12 +2,12 @@ package io.onlink.core.gossip.swim;
 
 import java.util.List;
 
-/** The messages of the protocol. Each is one-way; an answer is a message of its own. */
+/** The messages of SWIM, the gossip protocol. Each is one-way; an answer is a message of its own. */
 public sealed interface Message {
-    /** The maximum number of members in one message. */
+    /** The maximum number of member records in one gossip message. */
     int MAX_MEMBERS = 4096;
 
-    /** The kinds of messages, in the order of the records below. Their names are metric labels. */
+    /** The kinds of gossip messages, one for each record that implements {@link Message}. They label metrics. */
     enum Kind {
         PING,
         ACK,
@@ -38,7 +38,7 @@ public sealed interface Message {
     }
 
     /**
-     * Answers a ping. It comes from the member itself, or from a helper that pinged the member for us.
+     * Answers a ping. It comes from the pinged member, or from a member that passed the ping on at this node's request.
      *
      * @param view hash of the sender's member list; equal hashes mean equal lists
      * @param news piggybacked membership updates
@@ -65,7 +65,7 @@ public sealed interface Message {
         }
     }
 
-    /** SWIM's ping-req: asks a helper to ping the target and to pass the ack on. */
+    /** SWIM's ping-req: asks the receiver to ping {@code target}, and to pass its ack back as {@code seq}. */
     record PingRequest(int seq, Contact target) implements Message {
         @Override
         public Kind kind() {
@@ -86,12 +86,12 @@ public sealed interface Message {
     }
 
     /**
-     * First message of a push/pull sync: introduces the sender and summarizes its member list. The answer is
-     * {@link Records}. A join attempt is the same message, sent to an address at which no member is known.
+     * The first message of anti-entropy: introduces the sender and summarizes its member list. The answer is {@link
+     * Records}. A join attempt is the same message, sent to an address at which no member is known.
      *
      * @param self the sender's own record
-     * @param buckets which of the {@value MemberList#BUCKETS} buckets of the member list are not empty, one bit each
-     * @param hashes of those buckets, in ascending order
+     * @param buckets one bit for each non-empty bucket; boot ids divide the list into {@value MemberList#BUCKETS}
+     * @param hashes the hash of the members in each non-empty bucket, lowest bucket first
      */
     record Digest(Member self, long buckets, List<Long> hashes) implements Message {
         public Digest {
@@ -109,7 +109,8 @@ public sealed interface Message {
     }
 
     /**
-     * The second or third message of a sync: all records and tombstones in some buckets of the sender's list.
+     * The second or third message of anti-entropy: the members and tombstones in those buckets in which two member
+     * lists differ. Boot ids divide a member list into {@value MemberList#BUCKETS} buckets.
      *
      * @param buckets the buckets that the message covers, one bit each
      * @param more whether messages with other buckets follow
@@ -121,7 +122,7 @@ public sealed interface Message {
             members = List.copyOf(members);
         }
 
-        /** Creates the message with {@code partial} set to false, as from a sender whose member list is complete. */
+        /** Creates an anti-entropy answer that does not mark the sender's member list as incomplete. */
         public Records(long buckets, boolean more, boolean ask, List<Member> members) {
             this(buckets, more, ask, members, false);
         }

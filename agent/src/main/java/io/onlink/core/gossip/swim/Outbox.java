@@ -3,7 +3,7 @@ package io.onlink.core.gossip.swim;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the messages that the protocol wants to send, in order, until {@link Swim#drain} takes them. */
+/** Collects the gossip messages that {@link Swim} wants to send, in order, until its caller takes and sends them. */
 final class Outbox {
     private List<Send> sends = new ArrayList<>();
 

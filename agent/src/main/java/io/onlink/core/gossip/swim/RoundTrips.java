@@ -13,7 +13,7 @@ import java.util.Map;
  * too long, but is never too short.
  */
 final class RoundTrips {
-    /** The maximum number of pings whose answers are awaited; beyond it the oldest are forgotten. */
+    /** The most unanswered pings whose sending time is kept to measure round trips. The oldest is forgotten first. */
     static final int MAX_PENDING = 1024;
 
     private record Pending(long sentAt, long target) {}
@@ -23,7 +23,7 @@ final class RoundTrips {
     private long deviation;
     private boolean measured;
 
-    /** Records that the ping with the number {@code seq} was sent to the member with the boot id {@code target}. */
+    /** Starts measuring the round trip of the ping {@code seq} to the member with the boot id {@code target}. */
     void sent(long now, int seq, long target) {
         Iterator<Pending> oldest = pending.values().iterator();
         while (oldest.hasNext()
@@ -33,7 +33,7 @@ final class RoundTrips {
         pending.put(seq, new Pending(now, target));
     }
 
-    /** Updates the estimate with an ack. Only an ack from the target counts, because a helper's took another path. */
+    /** Measures the round trip of ping {@code seq}, if the ack's sender, the boot id {@code from}, was its target. */
     void answered(long now, int seq, long from) {
         Pending ping = pending.get(seq);
         if (ping == null || ping.target != from) {
@@ -54,7 +54,7 @@ final class RoundTrips {
         pending.replaceAll((seq, ping) -> new Pending(ping.sentAt + nanos, ping.target));
     }
 
-    /** The smoothed round trip plus four deviations, in nanoseconds; 0 before the first answer. */
+    /** Returns how many ns an ack can take: the smoothed round trip plus four deviations; 0 before the first ack. */
     long responseTimeout() {
         return smoothed + 4 * deviation;
     }

@@ -11,17 +11,17 @@ import java.util.random.RandomGenerator;
  * partition find each other again, with or without a common seed.
  */
 final class SeedJoiner {
-    /** The whole mesh makes at least this many attempts per second to rejoin, even if few addresses are lost. */
+    /** All members together contact at least this many rejoin targets per second, even if there are only a few. */
     private static final double MIN_REJOIN_RATE = 4;
 
     private static final class Seed {
         long retryInterval = Timing.JOIN_RETRY_MIN;
         long nextAt;
 
-        /** Whether a member was present at this seed's address when the member list last changed. */
+        /** Whether an alive or suspect member had this seed's address at the last check. It reveals a lost seed. */
         boolean present;
 
-        /** Whether an attempt was made whose result has not been counted yet. */
+        /** Whether a join attempt at this seed has yet to be counted in the metrics as a success or failure. */
         boolean pending;
 
         Seed(long nextAt) {
@@ -42,7 +42,7 @@ final class SeedJoiner {
         this.rejoinAt = now;
     }
 
-    /** Replaces the set of seeds. */
+    /** Replaces the seeds, at which this node makes join attempts while it knows no member at their address. */
     void seeds(long now, Collection<Contact> addresses) {
         List<Contact> wanted =
                 addresses.stream().map(Contact::anyBoot).distinct().toList();
@@ -79,7 +79,7 @@ final class SeedJoiner {
         }
     }
 
-    /** Counts the seed's pending join attempt, which succeeded if a member appeared there before the next attempt. */
+    /** Counts the last join attempt at this seed in the metrics as a success or failure, unless already counted. */
     private void countResult(Seed seed, boolean success) {
         if (seed.pending) {
             seed.pending = false;
@@ -92,7 +92,7 @@ final class SeedJoiner {
         return nanos * 3 / 4 + random.nextLong(nanos / 2);
     }
 
-    /** Tries one random lost address. A node skips its turn at random if there are more members than addresses. */
+    /** Contacts one random rejoin target. With more members than targets, nodes skip turns to share the work. */
     private void tryToRejoin(long now) {
         List<Map.Entry<Contact, Long>> lost =
                 List.copyOf(membership.members.lost().entrySet());
@@ -106,14 +106,14 @@ final class SeedJoiner {
         }
     }
 
-    /** Returns the chance to try an address lost {@code age} ns ago. It is 1 at first, then falls with 1/age. */
+    /** Returns the chance to contact a rejoin target lost {@code age} ns ago: 1 for an hour, then down to 1/60. */
     private static double rejoinProbability(long age) {
         double interval =
                 Math.min((double) Timing.REJOIN_MAX, age * (double) Timing.REJOIN / Timing.REJOIN_BACKOFF_AFTER);
         return Math.min(1, (double) Timing.REJOIN / interval);
     }
 
-    /** Notes which seeds are present members. A seed that was just lost is tried again soon, as it may restart. */
+    /** Notes which seeds are alive or suspect members. A seed that was just lost is tried soon, as it may restart. */
     void membersChanged(long now) {
         seeds.forEach((address, seed) -> {
             boolean present = membership.members.isPresentAt(address);
@@ -128,7 +128,7 @@ final class SeedJoiner {
         });
     }
 
-    /** Returns when the next attempt to join or rejoin is due, or {@link Timing#NEVER}. */
+    /** Returns when a seed or rejoin target is next contacted, in monotonic nanoseconds, or {@link Timing#NEVER}. */
     long deadline() {
         long next = membership.members.lost().isEmpty() ? Timing.NEVER : rejoinAt;
         for (Seed seed : seeds.values()) {

@@ -1,4 +1,4 @@
 package io.onlink.core.gossip.swim;
 
-/** A message to send. It may be lost: the protocol never depends on a single message. */
+/** A gossip message that {@link Swim} asks its caller to send. It may be lost: SWIM never depends on one message. */
 public record Send(Contact to, Message message) {}

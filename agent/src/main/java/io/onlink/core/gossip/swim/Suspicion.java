@@ -12,8 +12,8 @@ import java.util.Set;
  */
 final class Suspicion {
     /**
-     * After the first accusation, this many confirmations reduce the timeout to its minimum. To provide them, the
-     * suspect's four nearest predecessors on the ring of probes ping it.
+     * Once this many further accusers have joined the first, a suspicion's timeout is at its minimum. To provide them,
+     * the four members before the suspect in the cyclic order of probes ping it.
      */
     static final int CONFIRMATIONS = 3;
 
@@ -25,13 +25,16 @@ final class Suspicion {
     private long timeout;
     private boolean declaredDeadElsewhere;
 
-    /** When this node pings the suspect next. */
+    /** When this node pings the suspect next, in monotonic nanoseconds, or NEVER if only other members ping it. */
     long pingAt = Timing.NEVER;
 
-    /** When this node confirms the suspicion if the suspect stays silent. It is NEVER if no confirmation is due. */
+    /** When this node becomes an accuser if the suspect stays silent, in monotonic nanoseconds, or NEVER. */
     long confirmAt = Timing.NEVER;
 
-    /** Starts a suspicion. {@code members} is the size of the mesh, including this node and the suspect. */
+    /**
+     * Starts the timeout after which a suspect is declared dead. It grows with {@code members}, the size of the mesh
+     * including this node and the suspect.
+     */
     Suspicion(long now, int members) {
         this.start = now;
         this.expectedConfirmations = Math.max(0, Math.min(CONFIRMATIONS, members - 2));
@@ -39,7 +42,7 @@ final class Suspicion {
         this.timeout = currentTimeout();
     }
 
-    /** Adds members that accuse the suspect, by boot id. Returns whether one of them is new. */
+    /** Adds the boot ids of accusers, which shortens the suspect's time to refute. Returns whether one is new. */
     boolean accuse(Collection<Long> boots) {
         boolean added = false;
         for (long boot : boots) {
@@ -49,7 +52,7 @@ final class Suspicion {
         return added;
     }
 
-    /** Cuts the timeout to its minimum, as another member declared the suspect dead. Returns true the first time. */
+    /** Minimizes the suspect's time to refute, as another member declared it dead. Returns true the first time. */
     boolean declaredDeadElsewhere() {
         boolean first = !declaredDeadElsewhere;
         declaredDeadElsewhere = true;
@@ -57,7 +60,7 @@ final class Suspicion {
         return first;
     }
 
-    /** Extends the deadlines after a pause of this process, because messages of the suspect may still be unread. */
+    /** Gives the suspect more time after a pause of this process, because its messages may still be unread. */
     void postpone(long nanos) {
         long more = stalls.grant(nanos);
         start += more;

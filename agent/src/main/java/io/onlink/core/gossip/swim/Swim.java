@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * #drain} for the messages to send, and {@link #deadline} for the time of the next {@link #tick}.
  */
 public final class Swim {
-    /** The maximum number of addresses that {@link #rejoinTargets} returns. */
+    /** The most addresses of members that are saved for the next run, which uses them as rejoin targets. */
     public static final int MAX_REJOIN_TARGETS = MemberList.MAX_LOST;
 
     /** A leaving node announces its leave twice, each time directly to up to this many random members. */
@@ -36,8 +36,7 @@ public final class Swim {
      *
      * @param self this member's address and boot id
      * @param payload this member's encoded advertisement
-     * @param leaveToken {@value Bytes#TOKEN_LENGTH} random bytes, which stay secret until they prove this member's
-     *     leave
+     * @param leaveToken {@value Bytes#TOKEN_LENGTH} secret random bytes, revealed at the leave to prove it genuine
      * @param random the source of randomness. A seeded generator makes the behaviour repeatable
      */
     public Swim(long now, Contact self, Bytes payload, Bytes leaveToken, RandomGenerator random) {
@@ -109,16 +108,16 @@ public final class Swim {
         // A nack needs no handling: it only shows that this node can receive messages, see FailureDetector.heard().
     }
 
-    /** Returns the sender's gossip address if it is a known member. A stream's source port is not its gossip port. */
+    /** Returns where to answer a sender: at its gossip address if known, as a TCP source port is not that port. */
     private Contact replyAddress(Contact from) {
         Member known = membership.members.get(from.boot());
         return known == null ? from : known.contact();
     }
 
     /**
-     * Tells a member that is back after a network partition which members have left meanwhile. The returned member
-     * thinks that they are dead, and no sync would correct that, because the hashes do not cover tombstones. Every node
-     * tells it when it first hears it again, because some nodes may have started since, and a message may be lost.
+     * Tells the member with this boot id, if it is back after being declared dead, which members have left meanwhile.
+     * It thinks that they are dead, and anti-entropy would not correct that, because its hashes omit tombstones. Every
+     * node tells it when it first hears it again, because some nodes may have started since, and a message may be lost.
      */
     private void tellReturnedMember(long boot) {
         MemberList.Tombstone tombstone = membership.takeReturned(boot);
@@ -132,7 +131,7 @@ public final class Swim {
         }
     }
 
-    /** Tells a sender about the leaves of members that it has called suspect or dead. No hash would reveal them. */
+    /** Tells a sender that members which it called suspect or dead have left. Anti-entropy would not reveal that. */
     private void tellMissedLeaves(Contact from) {
         List<Member> left = membership.takeMissedLeaves();
         if (!left.isEmpty()) {
@@ -140,7 +139,10 @@ public final class Swim {
         }
     }
 
-    /** Handles a newcomer that has the mesh key and has repeated its handshake. See {@link Introductions}. */
+    /**
+     * Asks another member to contact a joining node that has the mesh key, and has repeated its handshake because this
+     * node was too slow to answer. See {@link Introductions}.
+     */
     public void waiting(long now, Contact newcomer) {
         detectStall(now);
         if (!left) {
@@ -149,14 +151,14 @@ public final class Swim {
         work(now);
     }
 
-    /** Declares members dead at once, as the caller knows that they have ended. One that still runs can refute it. */
+    /** Declares the members with these boot ids dead at once, as their runs are over. A live one can refute it. */
     public void end(long now, Collection<Long> boots) {
         detectStall(now);
         boots.forEach(boot -> membership.end(now, boot));
         work(now);
     }
 
-    /** Changes this member's payload and announces it. */
+    /** Replaces this node's encoded advertisement and, if it has changed, announces it to other members. */
     public void advertise(long now, Bytes payload) {
         detectStall(now);
         if (!left && !payload.equals(membership.self().payload())) {
@@ -174,8 +176,8 @@ public final class Swim {
     }
 
     /**
-     * Adds addresses at which an earlier run of this agent has known members. They are tried like those of lost members,
-     * because the network may have been partitioned since.
+     * Adds the addresses of members that an earlier run of this agent knew as rejoin targets, because the network may
+     * have been partitioned since.
      */
     public void addRejoinTargets(long now, Collection<Contact> addresses) {
         detectStall(now);
@@ -183,7 +185,7 @@ public final class Swim {
         work(now);
     }
 
-    /** Returns whether a member was lost at this address, and no member has been present there since. */
+    /** Returns whether this address is a rejoin target: a member was lost there, and none has appeared since. */
     public boolean isRejoinTarget(Contact address) {
         return membership.members.lost().containsKey(address);
     }
@@ -193,7 +195,7 @@ public final class Swim {
         membership.members.lost().remove(address);
     }
 
-    /** Returns the addresses of present and lost members, latest last, for {@link #addRejoinTargets} at a restart. */
+    /** Returns the addresses of current and lost members, latest last, for the next run to use as rejoin targets. */
     public List<Contact> rejoinTargets() {
         Contact own = membership.self().contact().anyBoot();
         return membership.members.rejoinTargets().stream()
@@ -212,8 +214,8 @@ public final class Swim {
     }
 
     /**
-     * Detects a pause of this process from a late tick, and then extends all pending deadlines. Missing replies are in
-     * that case this node's fault, not that of its peers (Lifeguard section IV-A).
+     * Detects a pause of this process from a late timer, and then gives probed and suspected members more time. Missing
+     * replies are in that case this node's fault, not that of its peers (Lifeguard section IV-A).
      */
     private void detectStall(long now) {
         if (nextTickAt == Timing.NEVER) {
@@ -256,7 +258,7 @@ public final class Swim {
         nextTickAt = Timing.due(next, now) ? now : next;
     }
 
-    /** Returns the latest time at which to call {@link #tick}, or {@link Long#MAX_VALUE} if no timer is set. */
+    /** Returns when the caller must next call {@link #tick}, in monotonic ns, or {@link Long#MAX_VALUE} for never. */
     public long deadline() {
         if (left) {
             return Timing.NEVER;
@@ -279,7 +281,7 @@ public final class Swim {
         membership.health.overload.backlog(now, nanos);
     }
 
-    /** Returns the nanoseconds to add to the interval of work that can wait: 0 to 4 s. See {@link Overload}. */
+    /** Returns the ns by which to delay work that can wait, as this process is short of CPU time: 0 to 4 s. */
     public long overloadDelay() {
         return membership.health.overload.delay();
     }
@@ -303,7 +305,7 @@ public final class Swim {
         return known != null && known.state().present() ? known : null;
     }
 
-    /** Boot ids of members that have left, as long as their tombstones are kept. */
+    /** Returns the boot ids of the members that have announced their leave, while their tombstones are kept. */
     public List<Long> departed() {
         return membership.members.tombstones().stream()
                 .filter(tombstone -> tombstone.member().state() == State.LEFT)
@@ -311,7 +313,7 @@ public final class Swim {
                 .toList();
     }
 
-    /** Returns a counter that grows with every change of {@link #members} and {@link #departed}. */
+    /** Returns a counter that grows with every change of the member list, so that the caller can detect changes. */
     public long version() {
         return membership.version();
     }
@@ -325,20 +327,20 @@ public final class Swim {
         return membership.suspicionStats();
     }
 
-    /** Counters for metrics; any thread may read them. */
+    /** Returns the counters of probes, join attempts and other gossip events for metrics. Any thread may read them. */
     public Counts counts() {
         return membership.counts;
     }
 
     /**
-     * How long an answer can take in this mesh at present, in nanoseconds: the smoothed round trip plus four deviations
-     * (RFC 6298 section 2); 0 before the first answer.
+     * Returns how many nanoseconds a member can take to answer a ping at present: the smoothed round trip plus four
+     * deviations (RFC 6298 section 2); 0 before the first answer.
      */
     public long responseTimeout() {
         return detector.responseTimeout();
     }
 
-    /** Marks the member list as complete. Call it if this node is the only seed, and so has no member to ask. */
+    /** Declares that this node knows all members. Call it if this node is the only seed, and so has nobody to ask. */
     public void setComplete() {
         antiEntropy.setComplete();
     }
@@ -348,23 +350,23 @@ public final class Swim {
         return antiEntropy.isComplete();
     }
 
-    /** Returns whether this node has declared the member {@code boot} dead at exactly the time {@code since}. */
+    /** Returns, for tests, whether this node declared the member with this boot id dead exactly at {@code since}. */
     boolean declaredDead(long boot, long since) {
         MemberList.Tombstone tombstone = membership.members.tombstone(boot);
         return tombstone != null && tombstone.member().state() == State.DEAD && tombstone.since() == since;
     }
 
-    /** This member's own record. */
+    /** Returns this node's own entry in the member list, with its current incarnation and advertisement. */
     public Member self() {
         return membership.self();
     }
 
-    /** Returns the {@link LocalHealth} score, from 0 (healthy) to {@value LocalHealth#WORST}. */
+    /** Returns the local health, from 0 (healthy) to {@value LocalHealth#WORST}. Probe timeouts grow with it. */
     public int health() {
         return membership.health.score();
     }
 
-    /** Returns the token that proved a member's leave. {@code boot} must be among {@link #departed}. */
+    /** Returns the secret by which a member proved its leave. {@code boot} must be a departed member's boot id. */
     public Bytes leaveToken(long boot) {
         return Objects.requireNonNull(membership.members.get(boot)).proof();
     }

@@ -2,41 +2,41 @@ package io.onlink.core.gossip.swim;
 
 import java.util.concurrent.TimeUnit;
 
-/** The protocol's intervals and timeouts, in nanoseconds, and arithmetic on times of one monotonic clock. */
+/** SWIM's intervals and timeouts, in nanoseconds, and arithmetic on times of one monotonic clock. */
 final class Timing {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** SWIM's protocol period: each member probes its successor on the ring once in this time. */
+    /** SWIM's protocol period: once in this time, each member pings the next one in a cyclic order of all members. */
     static final long PROBE_INTERVAL = millis(1000);
 
     /** If a probe has no ack after this time, other members are asked to ping the target (SWIM section 3.1). */
     static final long PROBE_TIMEOUT = millis(500);
 
     /**
-     * The interval between the pings of one probe. The first interval is twice as long. With 20 % packet loss, one
-     * probe of a live member in 2,000 fails. With a single ping it would be one in 14.
+     * An unanswered ping is resent at this interval; the first wait is twice as long. With 20 % packet loss, one probe
+     * of a live member in 2,000 fails. With a single ping it would be one in 14.
      */
     static final long PING_RESEND = millis(100);
 
     /** If a probe has no direct or indirect ack after this time, its target becomes a suspect. */
     static final long SUSPECT_AFTER = millis(850);
 
-    /** How long a helper waits for the target's ack before it sends a nack. */
+    /** How long a member that pings for another one waits for the ack, before it reports the silence with a nack. */
     static final long NACK_AFTER = millis(300);
 
-    /** Minimum suspicion timeout with up to ten members; it grows with the decimal logarithm of their number. */
+    /** A suspect's shortest time to refute, with up to ten members. It grows with log10 of their number. */
     static final long SUSPICION_MIN = millis(850);
 
-    /** Maximum suspicion timeout, without confirmations, as a multiple of the minimum. */
+    /** A suspect with only one accuser has this many times as long to refute as a suspect with enough accusers. */
     static final int SUSPICION_MAX_FACTOR = 5;
 
-    /** A member that must confirm a suspicion first pings the suspect for this long. */
+    /** A member that checks another's suspicion pings the suspect for this long before it becomes an accuser too. */
     static final long CONFIRM_AFTER = millis(600);
 
-    /** The interval between the pings of a suspect until this member has confirmed the suspicion. */
+    /** The interval at which a member pings a suspect while it checks another member's suspicion. */
     static final long CONFIRM_PING = millis(100);
 
-    /** The interval between the pings of a suspect after this member has confirmed the suspicion. */
+    /** The interval at which an accuser keeps pinging a suspect, so that the suspect can still refute. */
     static final long SUSPECT_PING = millis(400);
 
     /** Minimum interval between two rounds of pings that verify what others say about a member. */
@@ -48,7 +48,7 @@ final class Timing {
     /** The interval between two gossip rounds while a queued broadcast has been sent to only a few members. */
     static final long URGENT_GOSSIP_INTERVAL = millis(20);
 
-    /** A tick that is later than this means that this process was paused. */
+    /** A gossip timer that is later than this shows a pause of this process. Pinged members then get more time. */
     static final long STALL = millis(150);
 
     /** After a pause of this process, the time allowed for reading the messages that arrived meanwhile. */
@@ -57,28 +57,28 @@ final class Timing {
     /** If this process was paused for longer than this, it may have missed that members left or came back. */
     static final long LONG_STALL = millis(5000);
 
-    /** After a {@link #LONG_STALL}, the time allowed for news to arrive about members that left or came back. */
+    /** After a pause of this process of over 5 s, the time to wait for news of members that left or came back. */
     static final long SETTLING = millis(2000);
 
     /**
-     * After a {@link #LONG_STALL}, this node tells nobody about {@link UnconfirmedMembers} for at most this time. The
-     * time is long enough to declare such members dead.
+     * After a pause of this process of over 5 s, this node tells nobody about members that it has not heard of since,
+     * for at most this time. They may have died meanwhile, and the time is long enough to declare them dead.
      */
     static final long UNCONFIRMED = millis(30_000);
 
-    /** A longer round trip means that the other member was paused; it says nothing about the network. */
+    /** Acks later than this are left out of the round-trip estimate: they show a paused member, not the network. */
     static final long MAX_ROUND_TRIP = millis(5000);
 
-    /** Differing member lists are synced once this node's list is unchanged for this long, so gossip can finish. */
+    /** Anti-entropy starts only once the member list is unchanged for this long, so that broadcasts can finish. */
     static final long QUIET = millis(500);
 
-    /** Member lists that have differed for this long are synced even if they keep changing. */
+    /** Once this node's member list has differed from others' for this long, anti-entropy starts despite changes. */
     static final long MAX_DIFFERENT = millis(1500);
 
-    /** Minimum interval between two syncs that this node starts, and between two full answers to one member. */
+    /** A node starts anti-entropy at most once in this time, and answers each member's request at most as often. */
     static final long SYNC_INTERVAL = millis(500);
 
-    /** A joining node that gets only incomplete member lists stops waiting once its list has not grown for so long. */
+    /** A joining node that gets only incomplete member lists calls its own complete after so long without growth. */
     static final long PARTIAL_VIEW = millis(3000);
 
     /** The first interval between join attempts at one seed. It doubles after each attempt, up to a limit. */
@@ -90,16 +90,19 @@ final class Timing {
     /** Longest interval between join attempts while other members are known. */
     static final long JOIN_RETRY_MAX = millis(10_000);
 
-    /** The interval between two attempts to rejoin lost members. */
+    /** The average interval at which a node may contact one of its rejoin targets. */
     static final long REJOIN = millis(1000);
 
     /** The address of a lost member is tried less and less often once the loss is older than this. */
     static final long REJOIN_BACKOFF_AFTER = TimeUnit.HOURS.toNanos(1);
 
-    /** Longest average interval between two attempts at one lost address. */
+    /** The longest average interval between two attempts to contact a rejoin target that was lost long ago. */
     static final long REJOIN_MAX = millis(60_000);
 
-    /** Upper bound of the time from a network partition until the other side is declared dead. */
+    /**
+     * The longest time from a network partition until its other side is declared dead. A member that returns is told of
+     * the leaves since this long before it was declared dead.
+     */
     static final long MAX_DETECTION = millis(30_000);
 
     /** How long tombstones are kept. */

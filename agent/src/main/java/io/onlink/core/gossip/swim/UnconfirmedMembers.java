@@ -17,7 +17,7 @@ final class UnconfirmedMembers {
     private long since;
     private long until = Timing.NEVER;
 
-    /** Marks all present members except this node as unconfirmed, after a long pause of this process. */
+    /** After a long pause of this process, marks all members but the boot id {@code self} as possibly gone. */
     void afterLongStall(long now, long self, Collection<Member> present) {
         present.forEach(member -> boots.add(member.boot()));
         boots.remove(self);
@@ -26,12 +26,15 @@ final class UnconfirmedMembers {
         until = now + Timing.UNCONFIRMED;
     }
 
-    /** Returns whether a long pause has just ended, so that the messages being read may be out of date. */
+    /** Returns whether a long pause of this process has just ended, so that the messages being read may be stale. */
     boolean isCatchingUp(long now) {
         return until != Timing.NEVER && now - since < Timing.CATCH_UP;
     }
 
-    /** Confirms a member that was heard or reported alive. While {@link #isCatchingUp}, marks it as unconfirmed. */
+    /**
+     * Notes that the member with this boot id was heard or reported alive, so it counts as confirmed. Just after a long
+     * pause of this process, such news may be stale, and marks the member as unconfirmed instead.
+     */
     void heard(long now, long boot) {
         if (isCatchingUp(now)) {
             boots.add(boot);
@@ -41,8 +44,8 @@ final class UnconfirmedMembers {
     }
 
     /**
-     * Confirms all members, because another member has the same member list. That counts only {@link Timing#SETTLING}
-     * after the pause, because the other member may have been paused too, and have heard nothing yet.
+     * Ends the doubt about all members that a long pause of this process has raised, because another member has the
+     * same member list. That counts only from 2 s after the pause, as the other member may have been paused too.
      */
     void sameViewElsewhere(long now) {
         if (now - since >= Timing.SETTLING) {
@@ -50,7 +53,10 @@ final class UnconfirmedMembers {
         }
     }
 
-    /** Returns up to {@code max} unconfirmed members to probe, each once, from {@link Timing#SETTLING} on. */
+    /**
+     * Returns up to {@code max} boot ids of members to probe because they were not heard of since a long pause of this
+     * process. It returns each only once, and none in the first 2 s after the pause.
+     */
     List<Long> takeDue(long now, int max) {
         if (isOver(now) || now - since < Timing.SETTLING) {
             return List.of();

@@ -15,14 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /**
- * Sends long frames to hosts behind shared NAT, which cannot accept connections. A datagram asks such a host to open
- * the TCP connection itself. Only the gossip thread uses this class.
+ * Sends frames that are too long for a datagram to hosts behind shared NAT, which cannot accept connections. A datagram
+ * asks such a host to open the TCP connection itself. Only the gossip thread uses this class.
  */
 final class CallBacks {
-    /** How many nanoseconds both ends use a connection for new frames. A NAT may change its address at any time. */
+    /** For how many ns a TCP connection from a host behind NAT takes new frames. The NAT may change its address. */
     static final long USE = TimeUnit.SECONDS.toNanos(2);
 
-    /** How often a host is asked to connect. The calls take 5 s in all, which is enough for a busy host. */
+    /** How many times a host behind NAT is asked to open a TCP connection. That takes 5 s, enough for a busy host. */
     private static final int CALLS = 10;
 
     private static final long BETWEEN_CALLS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -37,8 +37,8 @@ final class CallBacks {
     private final OutboundStreams writer;
 
     /**
-     * The connections that members have opened, by boot id. {@link ConnectionLimits} limits the size of this map, and
-     * {@link SendQueueLimits} the size of {@link #waiting}.
+     * The TCP connections that members have opened to this host, by boot id. They carry long frames back to members
+     * behind NAT. {@link ConnectionLimits} limits their number, and {@link SendQueueLimits} the frames that await one.
      */
     private final Map<Long, Accepted> accepted = new HashMap<>();
 
@@ -86,7 +86,7 @@ final class CallBacks {
         var unused = EventLoops.schedule(transport.loop(), BETWEEN_CALLS, () -> call(to, frames, left - 1));
     }
 
-    /** Remembers a connection that a member has opened, and sends the frames that wait for that member. */
+    /** Remembers a TCP connection that a member has opened, and sends over it the long frames that wait for it. */
     void accept(Session from, Channel stream) {
         Accepted open = new Accepted(stream, System.nanoTime());
         accepted.put(from.boot(), open);

@@ -9,42 +9,45 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Limits the inbound TCP connections and their memory. The methods that return a list return the connections that the
- * caller has to close.
+ * Limits the inbound TCP connections of gossip and their memory. The methods that return a list return the connections
+ * that the caller has to close.
  *
  * <p>A connection is pending until a member's packet has come over it. Only the gossip thread uses this class.
  */
 final class ConnectionLimits {
-    /** The maximum number of pending connections. The oldest is closed first, preferably from an unknown address. */
+    /** The most inbound TCP connections not yet authenticated. The oldest from an unknown address closes first. */
     static final int MAX_PENDING = 64;
 
-    /** Maximum number of pending connections from one address. */
+    /** The most inbound TCP connections from one address that have not yet carried a member's packet. */
     static final int MAX_PENDING_PER_ADDRESS = 8;
 
-    /** Maximum number of connections from members. There is one for each member. */
+    /** The most authenticated inbound TCP connections, one per member. Beyond it, the oldest is closed. */
     static final int MAX_MEMBERS = 512;
 
-    /** Maximum number of bytes of incomplete packets on all connections. Buffers may be twice as large. */
+    /** The most bytes of partly received packets on all inbound TCP connections. Buffers may be twice as large. */
     static final int MAX_INCOMPLETE_BYTES = 4 << 20;
 
     /**
-     * The source of a pending connection.
+     * Where an inbound TCP connection comes from that has not yet carried a member's packet.
      *
-     * @param known whether a member has this address
+     * @param known whether a member has this address; such connections are closed last when there are too many
      */
     private record Source(InetAddress address, boolean known) {}
 
-    /** The connections that have carried no member's packet yet. This map and the next two are ordered oldest first. */
+    /** The inbound connections that have carried no member's packet yet. All maps here are ordered oldest first. */
     private final Map<Channel, Source> pending = new LinkedHashMap<>();
 
     private final Map<Long, Channel> members = new LinkedHashMap<>();
 
-    /** Bytes of the incomplete packet of each connection that has one. */
+    /** How many bytes of a partly received packet each connection holds. Connections without one have no entry. */
     private final Map<Channel, Integer> incomplete = new LinkedHashMap<>();
 
     private long incompleteBytes;
 
-    /** Adds a new connection as pending. Returns the connections to close, which may include the new one. */
+    /**
+     * Adds an inbound connection that is not yet authenticated; {@code known} says whether a member has its address.
+     * Returns the connections that exceed a limit and must be closed, which may include the new one.
+     */
     List<Channel> addPending(Channel channel, InetAddress address, boolean known) {
         List<Channel> sameAddress = pending(source -> source.address.equals(address));
         pending.put(channel, new Source(address, known));
@@ -66,7 +69,10 @@ final class ConnectionLimits {
                 .toList();
     }
 
-    /** Assigns a pending connection to a member. Returns what to close: its previous one, or the oldest if full. */
+    /**
+     * Notes that an inbound connection belongs to the member with this boot id. Returns the connection to close, if
+     * any: that member's previous one, or the oldest of all members' if there are too many.
+     */
     List<Channel> addMember(Channel channel, long boot) {
         pending.remove(channel);
         Channel replaced = members.remove(boot);
@@ -84,7 +90,10 @@ final class ConnectionLimits {
         return excess;
     }
 
-    /** Sets the length of a connection's incomplete packet, or 0. Returns the connections to close, maybe this one. */
+    /**
+     * Notes how many bytes of a partly received packet a connection holds. Returns the connections to close to stay
+     * within the memory limit, which may include this one.
+     */
     List<Channel> setIncomplete(Channel channel, int bytes) {
         updateIncomplete(channel, bytes);
         List<Channel> excess = new ArrayList<>();
@@ -101,7 +110,7 @@ final class ConnectionLimits {
         incompleteBytes += bytes - (before == null ? 0 : before);
     }
 
-    /** Removes a closed connection. */
+    /** Stops counting a closed connection and its buffered bytes against the limits. */
     void remove(Channel channel) {
         updateIncomplete(channel, 0);
         pending.remove(channel);

@@ -12,7 +12,7 @@ import java.util.Map;
  * @param bytesSent bytes sent over UDP and TCP, without headers
  * @param sessions sessions opened with other agents
  * @param refused packets and connections rejected, with an entry for each reason
- * @param unknownKeys packets from members with a key that is not in the key file, by address
+ * @param unknownKeys packets from members that were sealed with a mesh key that this host lacks, by source IP address
  */
 public record GossipCounters(
         long datagramsReceived,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record GossipPort(Ipv4 bind, int port) {
     /**
-     * Opens and closes both sockets.
+     * Checks that gossip could listen on this port, by opening and closing a TCP and a UDP socket.
      *
      * @throws MembershipException if one of them cannot be opened
      */

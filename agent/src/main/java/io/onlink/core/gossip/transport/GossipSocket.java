@@ -35,16 +35,16 @@ final class GossipSocket implements NioIoHandle {
     /** Size of the kernel's receive buffer in bytes. The kernel limits it to net.core.rmem_max. */
     private static final int RECEIVE_BUFFER = 1 << 20;
 
-    /** The most nanoseconds that one datagram adds to the backlog, so that one pause of the process is no backlog. */
+    /** One datagram counts as at most this many ns of work, so that a pause of the process is not seen as overload. */
     private static final long LONGEST_READ = TimeUnit.MILLISECONDS.toNanos(200);
 
     /**
-     * After this many nanoseconds of work without an empty queue, the waiting datagrams are dropped. A queue that keeps growing makes
-     * every answer late, so handshakes and pings would all fail, and be repeated.
+     * If the UDP receive queue has not emptied after this many nanoseconds of work, its datagrams are dropped. A queue
+     * that keeps growing makes every answer late, so handshakes and pings would all fail, and be repeated.
      */
     static final long STANDING = TimeUnit.SECONDS.toNanos(2);
 
-    /** The most datagrams that {@link #dropWaiting} drops at once. It is more than the kernel's buffer holds. */
+    /** The most datagrams discarded at once to empty an overloaded socket. The kernel's buffer holds fewer. */
     private static final int MAX_DROPPED = 4096;
 
     private static final Logger LOG = LoggerFactory.getLogger(GossipSocket.class);
@@ -67,7 +67,7 @@ final class GossipSocket implements NioIoHandle {
 
     private long backlog;
 
-    /** The nanoseconds spent on handling datagrams since the socket's queue was last empty. */
+    /** The ns spent on datagrams since the receive queue was last empty. At 2 s, the queue is discarded. */
     private long busy;
 
     private GossipSocket(DatagramChannel channel, Reader reader, LongSupplier clock) {
@@ -76,7 +76,7 @@ final class GossipSocket implements NioIoHandle {
         this.clock = clock;
     }
 
-    /** Binds a socket and registers it with {@code loop}, the gossip thread. The clock counts nanoseconds. */
+    /** Binds gossip's UDP socket, which {@code loop}, the gossip thread, then reads. The clock counts nanoseconds. */
     static GossipSocket open(InetSocketAddress local, IoEventLoop loop, Reader reader, LongSupplier clock)
             throws IOException {
         DatagramChannel channel = DatagramChannel.open(StandardProtocolFamily.INET);
@@ -110,7 +110,7 @@ final class GossipSocket implements NioIoHandle {
         backlog = 0;
     }
 
-    /** Returns the nanoseconds spent on the current batch of datagrams; see {@code GossipIo.backlog}. */
+    /** Returns for how many ns the gossip thread has handled datagrams without a break, a measure of overload. */
     long backlog() {
         return backlog;
     }
@@ -146,7 +146,7 @@ final class GossipSocket implements NioIoHandle {
         LOG.debug("gossip is overloaded; dropped {} waiting datagrams", dropped);
     }
 
-    /** Reads one datagram into {@link #in}. Returns its source, or null if no datagram waits. */
+    /** Reads one datagram into the receive buffer. Returns its source, or null if none waits or the read fails. */
     private @Nullable SocketAddress receive() {
         try {
             return channel.receive(in.clear());

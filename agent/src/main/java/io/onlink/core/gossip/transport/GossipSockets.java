@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The production {@link GossipIo}: sealed packets over one UDP and one TCP port, handled on the gossip thread. */
+/** Sends and receives gossip as sealed packets on one UDP and one TCP port. Tests use another {@link GossipIo}. */
 public final class GossipSockets implements GossipIo, GossipKeys {
     private static final Logger LOG = LoggerFactory.getLogger(GossipSockets.class);
 
@@ -44,12 +44,12 @@ public final class GossipSockets implements GossipIo, GossipKeys {
     private @Nullable Receiver receiver;
     private volatile Observer observer = new Observer() {};
 
-    /** An observer learns from which addresses packets come. Its methods run on the gossip thread. */
+    /** Lets a feature learn the source addresses of gossip packets. Its methods run on the gossip thread. */
     public interface Observer {
-        /** Notes that a message of the membership protocol has come straight from this address. */
+        /** Notes that a SWIM message has come from this address and boot id directly, not on a detour. */
         default void heard(Contact from) {}
 
-        /** Takes a {@link FrameType#WHERE}, in which the sender, possibly no member, asks for its own address. */
+        /** Handles a request in which the sender, possibly no member, asks which source address this host sees. */
         default void asked(Contact from, byte[] payload) {}
     }
 
@@ -80,7 +80,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         return stats.unknownKeys.retired;
     }
 
-    /** The secrets of this run. */
+    /** Returns this run's node key pair and the secret that proves its leave, if the settings have them. */
     public Optional<RunKeys> keys() {
         return keys;
     }
@@ -103,7 +103,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         return transport.sessions;
     }
 
-    /** Sets the receiver of a type other than {@link FrameType#MEMBERSHIP}. Without one, such messages are ignored. */
+    /** Sets the receiver for incoming frames of a type other than SWIM's. A type without a receiver is ignored. */
     public void handle(FrameType type, Messenger.Receiver handler) {
         handlers.put(type, handler);
     }
@@ -118,7 +118,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         transport.send(to, Frame.oneWay(type, payload), lost -> {});
     }
 
-    /** Returns a datagram that the gossip port ignores. Features test paths with it, because that port is open. */
+    /** Returns a datagram that gossip ignores. A feature can send it to a peer's open gossip port to test a path. */
     public static byte[] keyTest() {
         return Transport.KEY_TEST.clone();
     }
@@ -223,7 +223,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         return transport.backlog();
     }
 
-    /** After {@link #close}, waits up to two minutes until the port is free. A busy host may need that. */
+    /** After {@link #close}, waits until the gossip port is free: up to two minutes, as a busy host may need. */
     public void awaitClosed() throws InterruptedException {
         boolean unused = transport.loop().awaitTermination(2, TimeUnit.MINUTES);
     }

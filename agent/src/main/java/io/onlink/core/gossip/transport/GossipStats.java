@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what {@link GossipCounters} reports. Thread-safe. */
+/** Counts the traffic and rejections of the gossip sockets. {@link GossipCounters} is its snapshot. Thread-safe. */
 final class GossipStats {
     final LongAdder datagramsReceived = new LongAdder();
     final LongAdder datagramsSent = new LongAdder();
