@@ -90,8 +90,8 @@ public final class AtomicFiles {
     }
 
     /**
-     * Sets the permissions, and gives a file of root to the directory's owner, so that the agent can still use it. That owner can
-     * replace the file by a symbolic link at any time, so no call here follows one.
+     * Sets a new file's permissions. If root owns the file, it goes to the directory's owner, so that the agent can use
+     * it. That owner can swap the file for a symbolic link at any time, so no call here follows one.
      */
     static void setAccess(Path fresh, Set<PosixFilePermission> permissions) throws IOException {
         PosixFileAttributeView file =
@@ -125,9 +125,9 @@ public final class AtomicFiles {
     }
 
     /**
-     * The file's content; empty if there is no file.
+     * Returns the file's content; empty if there is no file.
      *
-     * @throws IOException if it cannot be read, is not a regular file, is longer than {@code max} bytes, or others may write it
+     * @throws IOException if it is unreadable, not a regular file, longer than {@code max} bytes, or writable by others
      */
     public static Optional<byte[]> read(Path file, int max) throws IOException {
         PosixFileAttributes attributes;

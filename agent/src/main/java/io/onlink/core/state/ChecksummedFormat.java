@@ -9,12 +9,12 @@ import java.util.zip.CRC32C;
 final class ChecksummedFormat {
     private ChecksummedFormat() {}
 
-    /** Returns the bytes that the first line and the checksum add to the content. */
+    /** Returns how many bytes a file has besides its content: the line with the format's name, and the checksum. */
     static int overhead(String format) {
         return format.length() + 1 + Integer.BYTES;
     }
 
-    /** Returns a file's bytes. The callback {@code content} must write {@code length} bytes into the buffer. */
+    /** Returns a whole file: format name, content and checksum. {@code content} must write {@code length} bytes. */
     static byte[] encode(String format, int length, Consumer<ByteBuffer> content) {
         byte[] bytes = new byte[overhead(format) + length];
         ByteBuffer buffer = ByteBuffer.wrap(bytes).put(head(format));
@@ -24,7 +24,7 @@ final class ChecksummedFormat {
     }
 
     /**
-     * The content of a file.
+     * Checks the format name and the checksum of a file's bytes, and returns the content between them.
      *
      * @throws IllegalArgumentException if the file has another format or is damaged
      */

@@ -15,7 +15,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The file {@code facts}: what this host has found out about itself. Each line has the name of a fact and one value.
+ * The state file {@code facts}: small things that this host remembers about itself for its next start, such as its
+ * public address. Each line has the name of a {@link Fact} and one value.
  *
  * <p>The agent and {@code onlink join} both write it, so each write reads the file again and replaces one fact.
  */
@@ -26,23 +27,26 @@ public final class FactsFile {
 
     private static final int MAX_BYTES = 64 * 1024;
 
-    /** The kinds of fact. Their names are written to the file, so they must not change. */
+    /** What a host can remember in the file {@code facts}. The names are stored, so they must not change. */
     public enum Fact {
-        /** A hash of machine id and node IP, as of the last claim to a subnet. */
+        /** A hash of machine id and node IP at the last start. It shows whether the state is from another host. */
         MACHINE,
-        /** The names of the links that have had the node IP. */
+        /** The network interfaces that have had the node IP. Behind shared NAT, the next start prefers them. */
         CARD,
-        /** A node IP, and the public address that belongs to it. */
+        /** Two values: a node IP, and the public address that was found for this host while it had that IP. */
         PUBLIC_IP,
-        /** The seeds from an invitation. They are kept until a member has answered. */
+        /** The seeds that {@code onlink join} has taken from an invitation, kept until a member has answered. */
         SEED,
-        /** Hashes of the seeds with each mesh key. They identify the mesh from a leave until the next start. */
+        /**
+         * Identifies the mesh that this host has left, by a hash of the seeds with each mesh key. If the next start
+         * matches none of the hashes, it joins another mesh, and deletes the rejoin targets.
+         */
         LEFT,
-        /** The fingerprint of the mesh key that {@code onlink init} has made, until the first start. */
+        /** The fingerprint of the key from {@code onlink init}. It tells the first start that the mesh is new. */
         NEW_KEY,
-        /** A text for users that says why the last run reached no member. */
+        /** Why the agent's last run reached no member, as a text that commands show while the agent is stopped. */
         ALONE,
-        /** The tunnel of an IPIP mesh that this host takes over. It is kept until the packet guard is on. */
+        /** The tunnel's name while this host takes over another program's IPIP mesh, until the packet guard is on. */
         TAKEOVER
     }
 
@@ -50,7 +54,7 @@ public final class FactsFile {
 
     private volatile List<String> lines;
 
-    /** Reads the file. If this user may not read it, there are no facts. */
+    /** Reads the state file {@code facts}. If the current user may not read it, every fact has no values. */
     public FactsFile(StateDirectory state) {
         this.state = state;
         this.lines = read();
@@ -72,7 +76,7 @@ public final class FactsFile {
         return get(fact, text -> text);
     }
 
-    /** Returns the parsed values of the fact; none if the parser throws an {@link IllegalArgumentException}. */
+    /** Returns the stored values of the fact, parsed; none if the parser rejects any of them as illegal. */
     public <T> List<T> get(Fact fact, Function<String, T> parser) {
         String start = fact + " ";
         try {
@@ -95,7 +99,7 @@ public final class FactsFile {
         state.now(FILE, directory -> write(fact, values));
     }
 
-    /** Replaces a fact in the file, and returns when it is on the disk. */
+    /** Replaces the fact's values in the file only, on the calling thread. Returns when they are on the disk. */
     public void write(Fact fact, List<?> values) throws IOException {
         FILE.write(state.path(), ListFile.encode(FILE.fileName(), with(read(), fact, values)));
     }
@@ -117,8 +121,8 @@ public final class FactsFile {
     }
 
     /**
-     * Returns the value of {@link Fact#MACHINE} for this machine, or none if it has no id. See machine-id(5). Images
-     * have an empty file, or the word "uninitialized".
+     * Returns a hash of the node IP and the id in the file {@code machineId} (see machine-id(5)), to recognize a cloned
+     * host. Returns none without an id: images have an empty file, or the word "uninitialized".
      */
     public static List<String> machine(Path machineId, Ipv4 nodeIp) {
         try {

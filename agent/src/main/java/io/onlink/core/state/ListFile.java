@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A list file is a state file in {@link ChecksummedFormat} that has ASCII text, with one value in each line. */
+/** A state file that holds a list: ASCII text with one value in each line, in {@link ChecksummedFormat}. */
 public final class ListFile<T> {
     /** A file has at most this many bytes, which is room for 200,000 IPv4 prefixes. */
     private static final int MAX_BYTES = 4 << 20;
@@ -38,6 +38,7 @@ public final class ListFile<T> {
 
     /**
      * Reads the file {@code fingerprints}: the fingerprints of the mesh keys that current peers may have joined with.
+     * They let the agent notice a key that was deleted while it was stopped.
      */
     public static ListFile<String> fingerprints(StateDirectory state) {
         return new ListFile<>(state, StateFile.FINGERPRINTS, line -> line);
@@ -58,7 +59,7 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.RESERVED, ReservedSubnets.Reserved::parse);
     }
 
-    /** Reads the four files about other hosts: {@code nodes}, {@code former}, {@code reserved} and {@code dead}. */
+    /** Reads the register's files: {@code nodes}, {@code former}, {@code reserved} and {@code dead}. */
     public static RegisterFiles hosts(StateDirectory state) {
         ListFile<KnownNode> nodes = nodes(state);
         return new RegisterFiles(
@@ -68,7 +69,7 @@ public final class ListFile<T> {
                 dead(state).stored());
     }
 
-    /** Reads the file {@code removed}: the hosts that {@code onlink remove} has taken out. */
+    /** Reads the file {@code removed}: the hosts that {@code onlink remove} has banned from the mesh. */
     public static ListFile<Removal> removed(StateDirectory state) {
         return new ListFile<>(state, StateFile.REMOVED, Removal::parse);
     }
@@ -112,17 +113,17 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.TOKENS, parser);
     }
 
-    /** Reads the file {@code drained}: the services that {@code onlink drain} has taken out on this host. */
+    /** Reads the file {@code drained}: the services whose instances here {@code onlink drain} has withdrawn. */
     public static ListFile<String> drained(StateDirectory state) {
         return new ListFile<>(state, StateFile.DRAINED, line -> line);
     }
 
-    /** Returns this file's list and a way to store it, for code that does no file I/O itself. */
+    /** Returns the current list and a callback that saves a new one, for code that does no file I/O itself. */
     public Stored<T> stored() {
         return new Stored<>(last, this::keep);
     }
 
-    /** Writes this list unless it is unchanged. The writing begins at once, and the caller does not wait for it. */
+    /** Begins at once to write this list to the state file, unless it is unchanged. Does not wait for the disk. */
     public void keepNow(List<T> list) {
         keep(list);
         state.hurry(file);
@@ -141,12 +142,12 @@ public final class ListFile<T> {
         }
     }
 
-    /** Returns the list last passed to {@link #keep}, or else the file's list; empty if there was no usable file. */
+    /** Returns the newest list: the last one saved, or else the one read at the start; empty if there is neither. */
     public List<T> last() {
         return last;
     }
 
-    /** Writes this list soon, unless it is unchanged. The caller does not wait for the disk. */
+    /** Writes this list to the state file within five seconds, unless it is unchanged. Does not wait for the disk. */
     public void keep(List<T> list) {
         if (!list.equals(last)) {
             last = List.copyOf(list);

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file {@code node-key}: this host's private key and name. A clone with another name makes its own key. */
+/** The state file {@code node-key}: this host's private node key and name. A renamed clone makes its own key. */
 public final class NodeKeyFile {
     private static final StateFile FILE = StateFile.NODE_KEY;
 
@@ -26,7 +26,10 @@ public final class NodeKeyFile {
 
     private NodeKeyFile() {}
 
-    /** Returns the stored key, or a new one. An unusable file is logged and kept, because a grant may name its key. */
+    /**
+     * Returns the node key stored for this host name, or creates and stores one. An unusable file is logged but not
+     * replaced, because a grant may name its key; this run then uses a temporary key.
+     */
     public static NodeKeyPair readOrCreate(StateDirectory state, String name) {
         Path directory = state.path();
         try {
@@ -53,7 +56,7 @@ public final class NodeKeyFile {
         }
     }
 
-    /** Records that the agent has started with this key. A key made for a new name then replaces the old key. */
+    /** Call after a successful start. If {@code key} was made for a new host name, it replaces the old node key. */
     public static void settle(StateDirectory state, String name, NodeKey key) {
         state.now(() -> {
             if (next(state.path(), name).filter(next -> next.key().equals(key)).isPresent()) {
@@ -71,17 +74,17 @@ public final class NodeKeyFile {
         return keys;
     }
 
-    /** Returns the key stored for this name, if any. A damaged file also causes an {@link IOException}. */
+    /** Returns the node key if it is stored under this host name. Throws also if the file is damaged. */
     public static Optional<NodeKeyPair> read(Path directory, String name) throws IOException {
         return readFile(FILE, directory, name::equals);
     }
 
-    /** Returns the stored key, whatever name it is stored under. A host that is renamed by a grant keeps that key. */
+    /** Returns the stored node key, whatever host name is stored with it. A host renamed by a grant keeps it. */
     public static Optional<NodeKeyPair> readAny(Path directory) throws IOException {
         return readFile(FILE, directory, stored -> true);
     }
 
-    /** Returns the host's name in the last run of the agent. */
+    /** Returns the host name that is stored with the node key, which is the name in the agent's last run. */
     public static Optional<String> name(Path directory) throws IOException {
         return FILE.read(directory, MAX_BYTES, bytes -> ListFile.decode(FILE.fileName(), bytes, line -> line))
                 .flatMap(lines -> lines.stream().skip(1).findFirst());

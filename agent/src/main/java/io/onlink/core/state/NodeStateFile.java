@@ -15,20 +15,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The generation and seniority of this node's advertisement. With a higher generation, a new run replaces the former one at
- * all peers. With the same seniority, its claim keeps its rank among the claims of other nodes.
+ * Keeps this node's generation, which counts its runs, and the seniority of its claim across restarts. With a higher
+ * generation, a new run replaces the former one at all peers. With the same seniority, its claim keeps its rank.
  *
- * <p>If the files are lost, the agent continues from what gossip still knows about its former run at the same node IP. If the
- * node IP has changed too, peers accept the new run only when the former host stops answering, or after {@code hold}.
+ * <p>If the files are lost, the agent continues from what gossip still knows about its former run at the same node IP.
+ * If the node IP has changed too, peers accept the new run only when the former host stops answering, or after {@code
+ * hold}.
  */
 public final class NodeStateFile {
-    /** Longest file, in bytes; enough for a number, a name and the maximum of subnets. */
+    /** The size limit when a file is read, in bytes; enough for a seniority, a node name and all its subnets. */
     private static final int MAX_BYTES = 4096;
 
-    /** Holds the IPv6 subnets. Agents of version 0.1.0 would lose their rank if {@code seniority} had them. */
+    /**
+     * The file for the claim's IPv6 subnets. If the file {@code seniority} had them, an agent of version 0.1.0 would
+     * lose its seniority.
+     */
     private static final StateFile IPV6_FILE = StateFile.SENIORITY6;
 
-    /** The whole text of {@code seniority} after the node has given up its subnets. */
+    /** The whole text of the file {@code seniority} after this node has given up its subnets, as in a leave. */
     private static final String SURRENDERED = "0";
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStateFile.class);
@@ -36,18 +40,18 @@ public final class NodeStateFile {
     private final StateDirectory state;
     private final String node;
 
-    /** Opens the files for a command. A claim under another name is ignored: it may be a copy from another host. */
+    /** Opens the stored claim for a command. A claim under another name is ignored: it may be a clone's copy. */
     public NodeStateFile(Path directory, NodeName name) {
         this(StateDirectory.of(directory), name);
     }
 
-    /** Opens the files for a running agent. A claim under another name than {@code name} is ignored. */
+    /** Opens the stored claim for a running agent. A claim under another node name than {@code name} is ignored. */
     public NodeStateFile(StateDirectory state, NodeName name) {
         this.state = state;
         this.node = name.text();
     }
 
-    /** The generation for this run: one more than the last one, or 1. */
+    /** Returns the number by which peers tell this run from earlier ones: the stored number plus one, or 1. */
     public long nextGeneration() {
         String text = read(StateFile.GENERATION);
         if (text.isEmpty()) {
@@ -60,7 +64,7 @@ public final class NodeStateFile {
         return 1;
     }
 
-    /** The seniority of this node's claim to exactly these subnets; 0 if there is none. */
+    /** Returns the stored seniority of this node's claim, if that claim has exactly these subnets; otherwise 0. */
     public long seniority(List<Prefix> subnets) {
         String rank = rank();
         return isValid(rank) && !subnets.isEmpty() && subnets.equals(subnets()) ? Long.parseLong(rank) : 0;
@@ -75,7 +79,7 @@ public final class NodeStateFile {
         return subnets(false);
     }
 
-    /** Returns the subnets of the last claim. With {@code anyName}, a claim under another name counts too. */
+    /** Returns the subnets of the stored claim. With {@code anyName}, it may be stored under another node name. */
     public List<Prefix> subnets(boolean anyName) {
         String rank = rank();
         return Stream.of(StateFile.SENIORITY, IPV6_FILE)
@@ -83,12 +87,12 @@ public final class NodeStateFile {
                 .toList();
     }
 
-    /** The subnets of the last claim in this directory, under any name. */
+    /** Returns the subnets of the claim that is stored in this state directory, whichever node name it has. */
     public static List<Prefix> subnetsIn(Path directory) {
         return new NodeStateFile(directory, new NodeName("any")).subnets(true);
     }
 
-    /** Returns the subnets in the file; none if it has another rank, and so is left from an earlier claim. */
+    /** Returns the file's subnets; none if its seniority is not {@code rank}, as it is then from an older claim. */
     private List<Prefix> subnets(StateFile file, String rank, boolean anyName) {
         String[] words = read(file).split(" ", -1);
         if (words.length != 3 || !words[0].equals(rank) || !(anyName || words[2].equals(node))) {
@@ -101,13 +105,13 @@ public final class NodeStateFile {
         }
     }
 
-    /** Returns whether the text is a generation or seniority that other nodes accept. */
+    /** Returns whether the text is a decimal number in the range that peers accept as generation or seniority. */
     private static boolean isValid(String text) {
         return text.matches("[0-9]{1,19}")
                 && Long.compareUnsigned(Long.parseUnsignedLong(text), ClaimPolicy.MAX_COUNT) <= 0;
     }
 
-    /** Stores generation and claim for the next run. If there are no subnets yet, the stored claim stays. */
+    /** Stores this run's number and claim for the next run. If {@code subnets} is empty, the stored claim stays. */
     public void keep(long generation, long seniority, List<Prefix> subnets) {
 
         state.now(() -> {
@@ -119,7 +123,7 @@ public final class NodeStateFile {
         });
     }
 
-    /** This node gives up its subnets, so other nodes may take them over: its next claim starts without seniority. */
+    /** Erases the stored claim, so that other nodes may take its subnets. The next claim has no seniority. */
     public void surrender() {
 
         state.now(() -> {
@@ -128,7 +132,7 @@ public final class NodeStateFile {
         });
     }
 
-    /** Whether this node has made no claim since {@link #surrender}. */
+    /** Returns whether this node has given up its subnets, by a leave or a renumbering, and claimed none since. */
     public boolean hasSurrendered() {
         return read(StateFile.SENIORITY).equals(SURRENDERED);
     }
@@ -147,7 +151,7 @@ public final class NodeStateFile {
         state.attempt(file, directory -> file.write(directory, (text + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The file's text; empty if there is none or it cannot be read. */
+    /** Returns the state file's trimmed text; empty if the file is missing or cannot be read. */
     private String read(StateFile file) {
         return file.readOrIgnore(
                         state.path(),

@@ -14,7 +14,7 @@ public final class NotesFile {
 
     private NotesFile() {}
 
-    /** The notes. Empty if there is no file, or if it cannot be used, which is logged. */
+    /** Returns the host's original settings by name. Empty if the file is missing, or unusable, which is logged. */
     public static Map<String, String> read(Path directory) {
         return StateFile.BEFORE
                 .readOrIgnore(directory, MAX_BYTES, NotesFile::decode, "the host settings in it will not be restored")
@@ -34,7 +34,7 @@ public final class NotesFile {
         return notes;
     }
 
-    /** Replaces all notes. */
+    /** Replaces the file {@code before} with these original host settings, for {@code onlink cleanup} to restore. */
     public static void write(StateDirectory state, Map<String, String> notes) {
         String text = notes.entrySet().stream()
                 .map(note -> note.getKey() + SEPARATOR + note.getValue() + "\n")

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The file {@code view}: the peers of the last run. A host that starts while no other host answers routes to them.
  *
- * <p>{@link ChecksummedFormat}; the number of peers (4 bytes), then for each peer the length of its advertisement (2 bytes)
- * and the advertisement as in gossip. Numbers are in network order.
+ * <p>The file is in {@link ChecksummedFormat}. It has the number of peers (4 bytes), then for each peer the length of
+ * its advertisement (2 bytes) and the advertisement as in gossip. Numbers are in network order.
  *
  * <p>An empty list is saved only if members have left. Otherwise an isolated host would forget the mesh.
  */
@@ -29,7 +29,7 @@ public final class PeerCacheFile {
 
     private static final String FORMAT = "onlink view 1";
 
-    /** Longest file, in bytes. */
+    /** The size in bytes of a file with the most peers and the longest advertisements. A longer file is ignored. */
     static final int MAX_BYTES = ChecksummedFormat.overhead(FORMAT)
             + Integer.BYTES
             + MAX_PEERS * (Short.BYTES + AdvertisementCodec.MAX_BYTES);
@@ -37,7 +37,7 @@ public final class PeerCacheFile {
     private final StateDirectory state;
     private @Nullable List<Advertisement> kept;
 
-    /** Caches the encoded advertisements of the last write, as few change. Only the writing thread uses it. */
+    /** The bytes of each advertisement in the last write, to save encoding it again. Only the writer uses this. */
     private IdentityHashMap<Advertisement, byte[]> written = new IdentityHashMap<>();
 
     public PeerCacheFile(StateDirectory state) {
@@ -45,7 +45,7 @@ public final class PeerCacheFile {
     }
 
     /**
-     * Writes this list soon unless it is unchanged, and returns at once. Only one thread may call this method.
+     * Saves the peers' advertisements soon, if they have changed, and returns at once. Only one thread may call this.
      *
      * <p>If a peer is gone, the write begins at once. Otherwise a run after a crash would restore that peer's routes.
      */
@@ -70,19 +70,19 @@ public final class PeerCacheFile {
         return encode(peers, written::get);
     }
 
-    /** The peers of the last run. Empty if there is no file, or if it cannot be used, which is logged. */
+    /** Returns the peers that the last run has saved; none if the file is missing, or unusable, which is logged. */
     public static List<Advertisement> read(Path directory) {
         return StateFile.VIEW
                 .readOrIgnore(directory, MAX_BYTES, PeerCacheFile::decode, "routes are added when a seed answers")
                 .orElse(List.of());
     }
 
-    /** Like {@link #read}, but returns no peers and logs nothing if this user may not read the file. */
+    /** Returns the peers that the last run has saved; none, and no warning, if this user may not read the file. */
     public static List<Advertisement> readIfAllowed(Path directory) {
         return Files.isReadable(StateFile.VIEW.in(directory)) ? read(directory) : List.of();
     }
 
-    /** The file's content for these peers; only the first {@value #MAX_PEERS} are written. */
+    /** Returns the bytes of the file {@code view} for these peers, or for the first {@value #MAX_PEERS} of them. */
     static byte[] encode(List<Advertisement> peers) {
         return encode(peers, AdvertisementCodec::encode);
     }
@@ -98,7 +98,7 @@ public final class PeerCacheFile {
     }
 
     /**
-     * The peers in a file's content.
+     * Returns the peers' advertisements from the bytes of the file {@code view}.
      *
      * @throws IllegalArgumentException if the content is not exactly what {@link #encode} writes
      */

@@ -11,10 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code places}: addresses at which this agent tries to rejoin the mesh after a restart. So the two sides of a
- * network partition find each other again even if all agents were restarted.
+ * The file {@code places}: addresses at which this agent tries to rejoin the mesh after a restart. So the two sides of
+ * a network partition find each other again even if all agents were restarted.
  *
- * <p>{@link ChecksummedFormat}; for each address the IP (4 bytes) and the port (2 bytes), in network order.
+ * <p>The file is in {@link ChecksummedFormat}. Each address is an IP (4 bytes) and a port (2 bytes), in network order.
  *
  * <p>No route depends on this file.
  */
@@ -31,7 +31,7 @@ public final class RejoinFile implements RejoinStore {
         this.state = state;
     }
 
-    /** Writes this list soon unless it is unchanged, and returns at once. Only one thread may call this method. */
+    /** Saves these rejoin targets soon, if they have changed, and returns at once. Only one thread may call this. */
     @Override
     public void keep(List<Contact> list) {
         if (!list.equals(kept)) {
@@ -46,7 +46,7 @@ public final class RejoinFile implements RejoinStore {
         return read(state.path());
     }
 
-    /** Returns the stored addresses; none if there is no usable file. */
+    /** Returns the rejoin targets that are saved in this state directory; none if there is no usable file. */
     public static List<Contact> read(Path directory) {
         return StateFile.PLACES
                 .readOrIgnore(

@@ -31,7 +31,7 @@ public final class StateDirectory implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMinutes(1);
 
-    /** How long a caller waits for a write at most. */
+    /** The longest time that a caller waits for an urgent write of a state file, before it goes on without it. */
     private static final Duration WRITE_WAIT = Duration.ofSeconds(1);
 
     private static final Duration FLUSH_WAIT = Duration.ofSeconds(2);
@@ -51,7 +51,7 @@ public final class StateDirectory implements AutoCloseable {
     private volatile boolean hangs;
     private volatile boolean closed;
 
-    /** Brings one file up to date. */
+    /** Writes or deletes one state file in the given state directory. It may run later, on another thread. */
     public interface Write {
         void to(Path directory) throws IOException;
     }
@@ -62,12 +62,12 @@ public final class StateDirectory implements AutoCloseable {
         this.retry = retry;
     }
 
-    /** Returns a directory that writes in the background. The agent must close it. The path need not exist yet. */
+    /** Opens the state directory for an agent, which writes in the background. Close it. It need not exist yet. */
     public static StateDirectory ofAgent(Path path) {
         return new StateDirectory(path, true, RETRY);
     }
 
-    /** Returns a directory for a command. Each write runs at once on the calling thread, and is not repeated. */
+    /** Opens the state directory for a command. Each write runs at once on the calling thread, without retry. */
     public static StateDirectory of(Path path) {
         return new StateDirectory(path, false, RETRY);
     }
@@ -76,7 +76,7 @@ public final class StateDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Writes within five seconds, so that a burst of changes is written once. Returns at once. A failed write is repeated every minute. */
+    /** Runs the write within five seconds, unless a newer one replaces it. Returns at once. Retries every minute. */
     void soon(StateFile file, Write write) {
         pending.put(file, write);
         if (background) {
@@ -86,20 +86,20 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Begins the write that {@link #soon} has delayed for this file, and returns at once. */
+    /** Begins this file's delayed write now, if there is one. Does not wait for the disk. */
     void hurry(StateFile file) {
         if (background) {
             thread.execute(() -> writePending(file));
         }
     }
 
-    /** Begins to write this text in UTF-8, and returns at once. A failed write is repeated every minute. */
+    /** Begins to replace the state file with this text in UTF-8, and returns at once. Retries every minute. */
     public void keep(StateFile file, String text) {
         soon(file, directory -> file.write(directory, text.getBytes(StandardCharsets.UTF_8)));
         hurry(file);
     }
 
-    /** Begins to delete the file if it exists, and returns at once. A failure is treated like that of a write. */
+    /** Begins to delete the state file if it exists, and returns at once. A failure is retried every minute. */
     public void delete(StateFile file) {
         if (Files.exists(file.in(path))) {
             soon(file, directory -> Files.deleteIfExists(file.in(directory)));
@@ -107,14 +107,14 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Writes the file without delay, and waits for one second at most; see {@link #now(Runnable)}. */
+    /** Writes the state file without delay, and waits for one second at most. A failed write is not repeated. */
     void now(StateFile file, Write write) {
         now(() -> attempt(file, write));
     }
 
     /**
-     * Runs these {@link #attempt}s after all earlier ones, and waits for one second at most. While the disk hangs, it does not wait at all.
-     * A failed write is not repeated, because {@code onlink join} may write the same files meanwhile.
+     * Runs these writes of state files after all earlier ones, and waits for one second at most, or not at all while
+     * the disk hangs. A failed write is not repeated, because {@code onlink join} may write the same files meanwhile.
      */
     void now(Runnable attempts) {
         if (!background) {
@@ -130,7 +130,10 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Writes on the calling thread, for a caller that must not go on without the file. A failure is reported, but the write is not repeated. */
+    /**
+     * Writes a state file on the calling thread, for a caller that must not go on without it. A failure is logged,
+     * shown in the status and thrown, but the write is not repeated.
+     */
     public void beforeReturn(StateFile file, Write write) throws IOException {
         try {
             write.to(path);
@@ -143,7 +146,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Writes on the calling thread, and returns whether that succeeded. A failure is reported, but not thrown. */
+    /** Writes a state file on the calling thread. After a failure, logs it for the status and returns false. */
     boolean attempt(StateFile file, Write write) {
         try {
             beforeReturn(file, write);
@@ -177,7 +180,7 @@ public final class StateDirectory implements AutoCloseable {
         Stream.of(StateFile.values()).forEach(this::writePending);
     }
 
-    /** One note that names all files whose last write has failed; empty if there is none. */
+    /** Returns a note for {@code onlink status} that names the state files whose last write has failed, if any. */
     public Optional<Problem> problem() {
         // TreeMap's copy constructor relies on the size, and fails if another thread removes an entry meanwhile.
         Map<StateFile, String> failed = new TreeMap<>();
@@ -193,20 +196,20 @@ public final class StateDirectory implements AutoCloseable {
                                 + (repeated ? "" : "; then restart the agent")));
     }
 
-    /** How many attempts to write have failed. */
+    /** Returns how many writes of state files have failed since this directory was opened, including retries. */
     public long failureCount() {
         return failureCount.get();
     }
 
-    /** Writes all pending changes. Returns false if that has not ended after two seconds. */
+    /** Runs all delayed writes of state files now, and waits. Returns false if they take more than two seconds. */
     public boolean flush() {
         thread.execute(this::writeAllPending);
         return thread.await(FLUSH_WAIT);
     }
 
     /**
-     * Flushes the delayed writes, and drops those that remain. The writes of {@link #now} still finish when a frozen
-     * disk thaws, because the process may go on with another run.
+     * Gives the delayed writes two seconds, and drops those that remain. Urgent writes that are already queued still
+     * finish when a frozen disk thaws, because the process may go on with another run.
      */
     @Override
     public void close() {

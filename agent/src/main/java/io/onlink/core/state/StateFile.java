@@ -90,7 +90,7 @@ public enum StateFile {
         this.consequence = consequence;
     }
 
-    /** The name on the disk, which is part of the format. */
+    /** Returns the file's name in the state directory, such as {@code node-key}. It must never change. */
     public String fileName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -104,13 +104,13 @@ public enum StateFile {
         return content;
     }
 
-    /** What it means for the user if the file cannot be written. */
+    /** Returns the text that tells the user, in a warning, what follows if this file cannot be written or read. */
     String consequence() {
         return consequence;
     }
 
     /**
-     * The decoded content; empty if there is no file.
+     * Reads this file from the state directory, and returns its decoded content; empty if there is no file.
      *
      * @throws IOException also if the file is damaged. The decoder says so by an {@link IllegalArgumentException}
      */
@@ -122,7 +122,10 @@ public enum StateFile {
         }
     }
 
-    /** Like {@link #read}, but an unusable file counts as missing. The warning ends with the text {@code follows}. */
+    /**
+     * Reads and decodes this file; empty if it is missing or unusable. The latter logs a warning that ends with {@code
+     * follows}, which tells the user the consequence.
+     */
     <T> Optional<T> readOrIgnore(Path directory, int maxBytes, Function<byte[], T> decoder, String follows) {
         try {
             return read(directory, maxBytes, decoder);

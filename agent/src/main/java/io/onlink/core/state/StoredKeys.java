@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The file {@code keys}: the result of {@code onlink key rotate}. It exists because the agent cannot write the key
- * file.
+ * The state file {@code keys}: the mesh keys that {@code onlink key rotate} has made. It exists because the agent
+ * cannot write the key file, in which the user has configured the mesh keys.
  *
  * @param keys the mesh keys, first the one to encrypt with
- * @param replaced the fingerprints of replaced keys, the oldest first. Such a key in the key file stands for {@code
- *     keys}
+ * @param replaced the fingerprints of the keys that rotations have replaced, the oldest first. If the key file still
+ *     has such a key, the agent uses {@code keys} in its place
  * @param rotation the step of a rotation that this host has last taken, as one line; empty for none
  */
 public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotation) {
@@ -33,7 +33,7 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
         }
     }
 
-    /** Returns the keys in effect: those of the key file, with {@link #keys} in the place of each replaced key. */
+    /** Returns the mesh keys to use: those of the user's key file, with each rotated key swapped for the new ones. */
     public Keyring over(Keyring file) {
         return file.fingerprints().stream().noneMatch(replaced::contains)
                 ? file
@@ -45,8 +45,8 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
     }
 
     /**
-     * Returns a copy that puts exactly {@code next} into effect. A key of {@code next} that the key file has after its
-     * first key is not marked as replaced, so a user can still delete it by hand.
+     * Returns a copy with which the agent uses exactly the mesh keys {@code next}, although the user's key file has the
+     * keys {@code file}. A key that is in both, and is not the file's first, can still be deleted there by hand.
      */
     public StoredKeys with(List<MeshKey> next, Keyring file) {
         Set<String> all = new LinkedHashSet<>(replaced);
@@ -63,13 +63,13 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
         return new StoredKeys(keys, replaced, step);
     }
 
-    /** The fingerprints of the mesh's earlier keys. */
+    /** Returns the fingerprints of the mesh keys that rotations have replaced, and that are not in use any more. */
     public List<String> retired(Keyring file) {
         List<String> current = over(file).fingerprints();
         return replaced.stream().filter(one -> !current.contains(one)).toList();
     }
 
-    /** Reads the file, or returns {@link #NONE} if there is none. A damaged file causes an {@link IOException}. */
+    /** Reads the rotated mesh keys from the state directory; {@link #NONE} without a file. Throws if damaged. */
     public static StoredKeys read(Path directory) throws IOException {
         return StateFile.KEYS.read(directory, MAX_BYTES, StoredKeys::decode).orElse(NONE);
     }

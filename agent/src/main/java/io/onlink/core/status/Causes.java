@@ -14,11 +14,11 @@ import java.util.Set;
  * that is about one peer explains only problems about that peer.
  */
 final class Causes {
-    /** The problems that mean that this host does not hear other agents. */
+    /** The problems that arise when this host does not hear other agents. A lost or duplicate node IP hides them. */
     private static final Set<Code> PEERS = EnumSet.of(
             WRONG_KEY, PUBLIC_IP, NO_SEED, NO_SUBNET, ISOLATED, STARTING, PEER_SILENT, HOSTS_GONE, STALE_SEEDS);
 
-    /** The problems that mean that packets to a peer fail. */
+    /** The problems that arise when packets to a peer fail. A fault in this host's address or claim hides them. */
     private static final Set<Code> PATHS =
             EnumSet.of(RELAYED, GUARD_DROPS, INDIRECT_ONLY, NO_KEYS, NO_TUNNEL, NOT_IN_EFFECT, LOSSY);
 
@@ -61,7 +61,7 @@ final class Causes {
 
     private Causes() {}
 
-    /** Returns the codes whose errors explain a problem with this code. */
+    /** Returns the codes of the errors that can cause a problem with this code, and so hide it from the user. */
     static Set<Code> of(Code consequence) {
         return Collections.unmodifiableSet(OF.getOrDefault(consequence, Set.of()));
     }

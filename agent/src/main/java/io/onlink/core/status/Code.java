@@ -103,7 +103,7 @@ public enum Code {
     LOSSY(Doctor.PASSES, "", "many probes are lost"),
     BLACK_HOLE(Doctor.PASSES, "", "large packets are lost without an ICMP error");
 
-    /** Whether an error fails {@code onlink doctor}: only if its cause is surely local, and can block the mesh. */
+    /** Whether an error makes {@code onlink doctor} fail. It does if it is surely local, and can block the mesh. */
     private enum Doctor {
         FAILS,
         PASSES
@@ -119,7 +119,7 @@ public enum Code {
         this.meaning = meaning;
     }
 
-    /** The name in JSON, in metrics and in {@code onlink doctor}. Some kinds with different causes share one. */
+    /** Returns this code's name in JSON, metrics and {@code onlink doctor}. Some related codes share a name. */
     public String label() {
         return switch (this) {
             case NODE_IP -> "node-ip";
@@ -129,7 +129,7 @@ public enum Code {
         };
     }
 
-    /** Returns the label under which {@code onlink status} repeats such a problem among its facts; empty for none. */
+    /** Returns the label, such as "seeds", of the line that repeats this problem in the status; empty for none. */
     public String line() {
         return line;
     }
@@ -138,27 +138,30 @@ public enum Code {
         return meaning;
     }
 
-    /** The codes that hide this one, if they are about this host or about the same peer. */
+    /** Returns the codes of the errors that explain and hide this problem, if about this host or the same peer. */
     public Set<Code> causes() {
         return Causes.of(this);
     }
 
-    /** Whether the cause is certainly on this host, and can block the mesh. */
+    /** Returns whether the cause is surely on this host and can block the mesh. Such an error fails the doctor. */
     public boolean isLocal() {
         return doctor == Doctor.FAILS;
     }
 
-    /** Returns whether the host checks find this problem, so that {@code onlink_host_obstacles} counts it. */
+    /**
+     * Returns whether the checks of this host's firewall, routes and sysctls find this kind of problem. The metric
+     * {@code onlink_host_obstacles} counts these problems.
+     */
     public boolean isObstacle() {
         return line.equals("host");
     }
 
-    /** A problem of this host that a person has to act on. The text says what is wrong. */
+    /** Creates a problem of this host, with this code, that a person has to act on. The text says what is wrong. */
     public Problem error(String text) {
         return new Problem(this, false, "", text, "", "");
     }
 
-    /** A problem of this host that may be intended, or with which packets pass anyway. */
+    /** Creates a problem with this code that only informs: it may be intended, or packets pass anyway. */
     public Problem note(String text) {
         return error(text).asNote();
     }

@@ -4,18 +4,21 @@ import java.util.Locale;
 
 /** Why the packet guard drops a packet. */
 public enum DropReason {
-    /** A tunnel packet inside a tunnel packet. It would be decapsulated twice. */
+    /** The packet is a tunnel packet inside a tunnel packet, and would be decapsulated twice. */
     NESTED,
-    /** The outer source is not the node IP of a peer. */
+    /** The tunnel packet's outer source address is not the node IP of any peer. */
     STRANGER,
-    /** The outer source is a peer's node IP, but the inner source is not in that peer's subnets. Also a packet from a peer's subnet that must come out of a tunnel and does not. */
+    /**
+     * A peer's tunnel packet has an inner source outside that peer's subnets. Or a packet from a peer's subnet has
+     * arrived outside the tunnel that it must use.
+     */
     SPOOFED,
-    /** The inner destination is not in this node's subnets. */
+    /** The tunnel packet's inner destination address is not in this node's subnets. */
     NOT_OURS,
-    /** The outer header has options, or the payload is not what the carrier sends. The guard cannot find the inner addresses. */
+    /** The packet guard cannot find the inner addresses: the outer header has options, or the payload is wrong. */
     MALFORMED;
 
-    /** The label in metrics and the name of the nftables counter, such as {@code not_ours}. */
+    /** Returns this reason's name in metrics and in the nftables counters, such as {@code not_ours}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -35,7 +35,7 @@ public record MemberStatus(
         SELF,
         /** Gossip hears the member's agent. */
         ALIVE,
-        /** Gossip hears the member, but its claim breaks the rules of the mesh, or another host has its name. */
+        /** Gossip hears the member, but this host refuses its claim: it breaks a rule, or the name is taken. */
         REFUSED,
         /** Gossip hears the member's agent, which has no subnet yet and answers no requests. */
         CHOOSING,
@@ -73,7 +73,7 @@ public record MemberStatus(
                 Optional.of(host.since()));
     }
 
-    /** Returns whether the member is another host whose agent is heard, and answers requests for reports. */
+    /** Returns whether this host can ask the member for a report: it is another host, is heard, and supports that. */
     public boolean canBeAsked() {
         return (kind == Kind.ALIVE || kind == Kind.REFUSED) && features.contains(Feature.REPORTS);
     }

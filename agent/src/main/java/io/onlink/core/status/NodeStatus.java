@@ -19,14 +19,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The state of a node at one time. The agent's HTTP pages are computed from this value.
+ * A snapshot of this host's peers and problems, from which {@code onlink status} and the HTTP pages are made.
  *
  * @param ready whether the tunnel is up, the view is complete, and routes, masquerading and CNI file are in place. One
  *     broken peer does not change it. If it is false, there is an error among the problems
+ * @param viewComplete whether gossip has learned all members
  * @param peers ordered by name
  * @param behindRouter the peers behind shared NAT, by the public address of their router
  * @param refused the claims that get no route
- * @param unrouted why subnets of peers have no route
+ * @param unrouted the peers' subnets that have no route, each with the reason as a text for users
  * @param problems all problems, including those that another problem explains
  * @param notProbing why no peer is probed; empty if peers are probed
  */
@@ -42,27 +43,26 @@ public record NodeStatus(
         List<Line> facts,
         String notProbing) {
     /**
-     * The node that the status describes.
+     * This host's name, addresses and agent version, as its status shows them.
      *
      * @param subnets its subnets; none while the agent is still choosing one
-     * @param encrypt the setting: off, prefer or require
+     * @param encrypt its setting {@code encrypt}: off, prefer or require
      */
     public record Self(String name, Ipv4 nodeIp, List<Prefix> subnets, String version, String encrypt) {}
 
     /** A labelled line of information in {@code onlink status}. */
     public record Line(String label, String text) {}
 
-    /** The problems that no other one explains, the most important one first. */
+    /** Returns the problems to show to a user: those that no other one explains, the most important first. */
     public List<Problem> causes() {
         return Problem.causesAmong(problems);
     }
 
-    /** Returns the number of {@link #causes} that are errors, not notes. */
+    /** Returns the number of problems that a person has to act on, without the symptoms of other problems. */
     public long errors() {
         return causes().stream().filter(problem -> !problem.isNote()).count();
     }
 
-    /** The names of this host and of its peers. */
     public List<NodeName> names() {
         return Stream.concat(
                         Stream.of(new NodeName(self.name)),
@@ -70,12 +70,12 @@ public record NodeStatus(
                 .toList();
     }
 
-    /** Returns whether a name or address that a user has typed means this host only; see {@link #called}. */
+    /** Returns whether a name, address or prefix that a user has typed matches this host, and no other. */
     public boolean isSelf(String word) {
         return called(word).equals(List.of(new NodeName(self.name)));
     }
 
-    /** Returns the peer that a user means by a name or address, if there is exactly one; see {@link #called}. */
+    /** Returns the peer that matches a name, address or prefix that a user has typed; empty unless just one does. */
     public Optional<PeerStatus> peer(String word) {
         List<NodeName> called = called(word);
         return peers.stream()
@@ -84,8 +84,8 @@ public record NodeStatus(
     }
 
     /**
-     * The hosts that a person can mean by a name, an address or a prefix. The address of a host counts before a subnet
-     * or LAN that contains it.
+     * Returns the hosts, including this one, that match a name, address or prefix that a user has typed. The address of
+     * a host counts before a subnet or LAN that contains it.
      */
     public List<NodeName> called(String word) {
         return Stream.of(
@@ -123,7 +123,7 @@ public record NodeStatus(
                 self, ready, viewComplete, List.of(peer), behindRouter, refused, unrouted, problems, facts, notProbing);
     }
 
-    /** All measured paths, IPv4 first. */
+    /** Returns the measured paths to all peers, the IPv4 paths first. */
     public List<PathStatus> paths() {
         return peers.stream()
                 .flatMap(peer -> peer.paths().stream())
@@ -131,7 +131,7 @@ public record NodeStatus(
                 .toList();
     }
 
-    /** Collects what each part of the agent knows. */
+    /** Builds a {@link NodeStatus}. Each part of the agent adds its problems and what it knows about the peers. */
     public static final class Builder {
         private final Self self;
         private final boolean thorough;
@@ -149,7 +149,7 @@ public record NodeStatus(
         private boolean errorsOnly;
         private String notProbing = "the agent is starting";
 
-        /** {@code thorough} means that a person asks, so that it is worth reading the kernel for details. */
+        /** Begins a status. {@code thorough} says that a person asks, so details are worth a read of the kernel. */
         public Builder(Self self, boolean thorough) {
             this.self = self;
             this.thorough = thorough;
@@ -186,7 +186,7 @@ public record NodeStatus(
             factOfPeers(label, peers -> text);
         }
 
-        /** Adds a fact that depends on what later parts of the agent say about the peers. */
+        /** Adds a line to {@code onlink status}. Its text is computed last, when the peers' details are complete. */
         public void factOfPeers(String label, Function<List<PeerStatus>, String> text) {
             facts.add(peers -> new Line(label, Problem.printable(text.apply(peers))));
         }
@@ -195,7 +195,10 @@ public record NodeStatus(
             problems.add(problem);
         }
 
-        /** Sets the peers. The status omits the routes, paths and encryption that are added for any other node. */
+        /**
+         * Sets the peers to list, whether gossip has learned all members, and what is known about each silent peer. The
+         * status omits the routes, paths and encryption that are added for any other node.
+         */
         public void view(PeerView peers, boolean complete, Map<NodeName, Silence> silent) {
             view = peers;
             viewComplete = complete;
@@ -206,7 +209,7 @@ public record NodeStatus(
             routes.computeIfAbsent(peer, any -> new ArrayList<>(1)).add(route);
         }
 
-        /** Notes the peers that are behind the router with this public address. */
+        /** Records the peers behind the NAT router with this public address, and adds a status line for them. */
         public void behindRouter(Ipv4 router, List<NodeName> names) {
             behindRouter.put(router, names);
             fact("address", Problem.some(names) + " behind NAT at " + router);
@@ -216,7 +219,7 @@ public record NodeStatus(
             unrouted.put(subnet, reason);
         }
 
-        /** Sets the measured paths, or says why there are none. */
+        /** Adds the measured paths to the peers. {@code whyNone} tells users why probes are off, or is empty. */
         public void paths(List<PathStatus> all, String whyNone) {
             if (errorsOnly) {
                 return;

@@ -12,45 +12,45 @@ import java.util.Locale;
  * @param hasKeys whether the kernel has a key for sending, in use or not
  */
 public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp, boolean hasKeys) {
-    /** This node does not encrypt. */
+    /** The status of a peer's traffic if this node's setting {@code encrypt} is off. */
     public static final PairStatus OFF_HERE = plain(Kind.OFF, "encrypt is off here");
 
-    /** This node does not encrypt, and the peer requires it. */
+    /** The status if this node does not encrypt and the peer requires encryption, so that no traffic passes. */
     public static final PairStatus REQUIRED_THERE =
             plain(Kind.REFUSED, "it requires encryption, so there is no traffic; run 'onlink set encrypt=prefer' here");
 
-    /** The key exchange is under way. */
+    /** The status while this node and the peer are still exchanging IPsec keys. */
     public static final PairStatus EXCHANGING = plain(Kind.NEGOTIATING, "exchanging keys");
 
     /** The state of the encryption between this node and the peer. */
     public enum Kind {
         /** Traffic is encrypted in both directions, and unencrypted packets are dropped. */
         ENCRYPTED,
-        /** The key exchange has not finished. */
+        /** Traffic is not encrypted yet, because the key exchange with the peer has not finished. */
         NEGOTIATING,
-        /** Both nodes have keys, but ESP does not pass. */
+        /** Both nodes have IPsec keys, but ESP packets do not pass between them. */
         BLOCKED,
-        /** The peer does not encrypt. */
+        /** Traffic is not encrypted, because the peer has encryption off. */
         PEER_OFF,
         /** One node does not encrypt and the other requires it, so there is no traffic. */
         REFUSED,
-        /** This node does not encrypt. */
+        /** Traffic is not encrypted, because this node has encryption off. */
         OFF,
         /** This host's kernel refuses an IPsec state or policy. */
         FAILED;
 
-        /** Whether a person has to act. */
+        /** Returns whether encryption with the peer is in a state that a person has to repair. */
         public boolean isProblem() {
             return this == BLOCKED || this == REFUSED || this == FAILED;
         }
 
-        /** The name in metrics and JSON. */
+        /** Returns this state's name in metrics and JSON, such as {@code peer_off}. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Returns the status of a pair that has no keys and sends no ESP. */
+    /** Returns a status for a peer for which this host has no IPsec key, and to which it sends no ESP. */
     public static PairStatus plain(Kind kind, String detail) {
         return new PairStatus(kind, detail, 0, false, false);
     }

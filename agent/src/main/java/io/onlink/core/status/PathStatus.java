@@ -9,17 +9,17 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The measured path to a peer.
+ * What probes have measured on the path to a peer, in one address family.
  *
  * @param peer node name of the peer
- * @param address its tunnel address
+ * @param address the peer's tunnel address, to which the probes go
  * @param verdict the state of the path
  * @param text the verdict for people, with details
  * @param up whether small packets are answered
  * @param roundTripNanos lowest round-trip time of the last eight probes; 0 before the first measurement
  * @param loss share of the last 40 probes that were lost, 0 to 1
  * @param mtu size of the largest packet that passes to the peer, in bytes; 0 before the first measurement
- * @param carrier such as ipip or gre+esp
+ * @param carrier the name of the carrier in use, such as ipip or gre+esp
  */
 public record PathStatus(
         NodeName peer,
@@ -37,12 +37,11 @@ public record PathStatus(
                 peer, address, PathVerdict.NOT_PROBED, "not measured: " + reason, false, 0, 0, 0, carrier);
     }
 
-    /** Returns a copy with another verdict and text. */
     public PathStatus with(PathVerdict other, String words) {
         return new PathStatus(peer, address, other, words, up, roundTripNanos, loss, mtu, carrier);
     }
 
-    /** The path with the more serious verdict; this one if they are alike. */
+    /** Returns whichever of this path and {@code other} has the more serious verdict; this path in a tie. */
     public PathStatus worse(PathStatus other) {
         return other.severity() > severity() ? other : this;
     }
@@ -53,7 +52,7 @@ public record PathStatus(
         return worst.values();
     }
 
-    /** Returns 0 for a path that is ok, 1 for one that is not probed, and more for worse ones. */
+    /** Ranks the verdict: 0 is ok, 1 not probed, 2 loses large packets, 3 lossy, and 4 any other fault. */
     public int severity() {
         return switch (verdict) {
             case OK -> 0;
@@ -64,7 +63,7 @@ public record PathStatus(
         };
     }
 
-    /** Whether probes have shown that no packet passes. */
+    /** Returns whether the path is known to be broken. A path that has not been probed is neither up nor down. */
     public boolean down() {
         return !up && verdict != PathVerdict.NOT_PROBED;
     }
@@ -74,7 +73,7 @@ public record PathStatus(
         return roundTripNanos == 0 ? "-" : String.format(Locale.ROOT, "%.1f ms", roundTripNanos / 1e6);
     }
 
-    /** One line: peer, round-trip time, loss, MTU, the carrier unless it is plain IPIP, verdict. */
+    /** Returns a line for users: peer, round-trip time, loss, MTU, carrier unless it is IPIP, and verdict. */
     @Override
     public String toString() {
         String by = carrier.equals("ipip") ? "" : " by " + carrier;

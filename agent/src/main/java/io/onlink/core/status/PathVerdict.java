@@ -6,17 +6,17 @@ import java.util.Locale;
 public enum PathVerdict {
     /** Packets of every size up to the path's MTU are answered. */
     OK,
-    /** Packets are answered, but many are lost. */
+    /** The peer answers probes, but many of them are lost. */
     LOSSY,
     /** Small packets pass. Large ones are lost, and no router reports an ICMP error (RFC 8899 section 4.3). */
     BLACK_HOLE,
-    /** Packets pass in one direction only. */
+    /** Tunnel packets pass between this host and the peer in one direction only. */
     ONE_WAY,
     /** Gossip considers the peer alive, but no packet passes through the tunnel. */
     PROTOCOL_4_DROPPED,
     /** No packet passes between the two hosts, and gossip hears of the peer only through other hosts. */
     INDIRECT_ONLY,
-    /** One of the two hosts requires encryption, and they have no keys that work. */
+    /** This host or the peer requires encryption, and the two have no IPsec keys that work. */
     NO_KEYS,
     /** The packet guard of one of the two hosts drops the other's packets. */
     GUARD_DROPS,
@@ -24,10 +24,10 @@ public enum PathVerdict {
     AGENT_SILENT,
     /** The peer's route is not in the kernel. */
     ROUTE_MISSING,
-    /** There was no reply yet, or no agent on the peer's host answers probes. */
+    /** The path's state is unknown: no probe was answered yet, or no agent on the peer's host answers probes. */
     NOT_PROBED;
 
-    /** The label in metrics, such as {@code one_way}. */
+    /** Returns this verdict's name in metrics and reports, such as {@code one_way}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

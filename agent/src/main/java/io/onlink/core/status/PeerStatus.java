@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A peer as this host sees it.
+ * A row of {@code onlink status}: a peer, with this host's routes and measured paths to it.
  *
- * @param silence why its routes stay although gossip does not hear it; empty if gossip does
- * @param routes one for each family that both hosts have, IPv4 first
+ * @param silence why the peer's routes stay although gossip does not hear it; empty if gossip does
+ * @param routes one for each address family that both hosts have, IPv4 first
  * @param paths the measured path of each such family, IPv4 first; none without probes
  */
 public record PeerStatus(
@@ -23,16 +23,16 @@ public record PeerStatus(
         List<PathStatus> paths,
         Optional<PairStatus> encryption) {
     /**
-     * How packets of one family go to the peer.
+     * The route by which IPv4 or IPv6 packets go to a peer, as the status shows it.
      *
-     * @param carrier such as ipip or gre+esp
+     * @param carrier the carrier's name, such as ipip or gre+esp
      * @param words what {@code ip route} prints after the destination
      * @param mtu in bytes; 0 if it is unknown
-     * @param relay the node that forwards them
+     * @param relay the node that forwards the packets; empty if there is none
      */
     public record Route(Family family, String carrier, String link, String words, int mtu, Optional<NodeName> relay) {}
 
-    /** What is known about a silent peer, for people. */
+    /** Returns a text for users that says whether the host of a silent peer still answers. */
     public static String describe(Silence state) {
         return switch (state) {
             case REACHABLE -> "its agent is silent; its host answers through the tunnel";
@@ -43,7 +43,7 @@ public record PeerStatus(
         };
     }
 
-    /** Whether probes of all families are answered. */
+    /** Returns whether the peer answers probes in each address family that is probed; false if none is. */
     public boolean isReachable() {
         return !paths.isEmpty() && paths.stream().allMatch(PathStatus::up);
     }
@@ -54,14 +54,14 @@ public record PeerStatus(
                 .isPresent();
     }
 
-    /** The carriers in use, separated by commas; a dash if there is none. */
+    /** Returns the names of the carriers that the routes to this peer use, with commas; a dash without routes. */
     public String carrier() {
         return routes.isEmpty()
                 ? "-"
                 : routes.stream().map(Route::carrier).distinct().collect(Collectors.joining(","));
     }
 
-    /** The path of IPv4, unless that of IPv6 is worse. */
+    /** Returns the peer's IPv4 or IPv6 path, whichever has the worse verdict; IPv4 in a tie, empty without probes. */
     public Optional<PathStatus> worstPath() {
         return paths.stream().reduce(PathStatus::worse);
     }

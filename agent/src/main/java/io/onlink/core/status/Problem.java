@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Something that is wrong. No component contains a control character: each becomes a question mark.
+ * An error or note that the status shows to the user. Each control character in its texts becomes a question mark.
  *
  * @param isNote whether it may be intended, or packets pass anyway. Notes change no exit status and no metric
  * @param subject the name of the peer that it is about; empty for this host
@@ -20,15 +20,15 @@ import java.util.stream.Stream;
  * @param command a complete shell command for this host that fixes it; empty if a person has to decide
  */
 public record Problem(Code code, boolean isNote, String subject, String text, String advice, String command) {
-    /** The advice for a host whose mesh key differs. An invitation replaces only a key that a rotation has retired. */
+    /** Advice for a host with a wrong mesh key. Inviting it again helps only if a rotation has retired its key. */
     public static final String COPY_KEY =
             "After a key change by hand, run 'onlink key save' on a member and copy its key file";
 
-    /** Ends an advice to run a command on the authority's host, because that host may be the one that is gone. */
+    /** A sentence to append to the advice to run a command on the authority's host, in case that host is lost. */
     public static final String LOST_AUTHORITY =
             ". If the authority's host is lost, first restore its backup on a member; see docs/backups.md";
 
-    /** The reason to pass to {@link #untold} if the agent hears no other member. */
+    /** The reason, in a warning to the user, why the others are not told of a leave: no member is heard. */
     public static final String HEARS_NO_MEMBER = "the agent hears none of them";
 
     private static final int MAX_NAMED = 5;
@@ -41,14 +41,14 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         command = printable(command);
     }
 
-    /** Returns the command, in quotes, that brings back the host at this address in a mesh without grants. */
+    /** Returns the quoted command, for advice texts, that invites the host at this address to a mesh without grants. */
     public static String invite(Object host) {
         return "'onlink invite | ssh root@" + host + " onlink join'";
     }
 
     /**
-     * Returns the command that brings back some host that is kept out of the mesh, and where to run it. The command
-     * sends the mesh key, so the user must fill in the host. The source of a packet could be forged.
+     * Returns advice on how and where to invite a host that the mesh keeps out. The user must fill in the host's
+     * address: the command sends the mesh key, and the source address of a rejected packet could be forged.
      */
     public static String inviteAny(boolean grants) {
         return grants
@@ -56,7 +56,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
                 : invite("HOST") + " on a member";
     }
 
-    /** The text without characters that would end a line or control a terminal. */
+    /** Returns the text with a question mark for each character that could end a line or control a terminal. */
     public static String printable(String text) {
         return CONTROL.matcher(text).replaceAll("?");
     }
@@ -66,15 +66,15 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         return text.matches("[\\w.,/+=:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
-    /** The first five names, and the number of the others: "a, b, c, d, e and 7 more". */
+    /** Lists at most five names for a message, and counts the others: "a, b, c, d, e and 7 more". */
     public static String some(List<?> names) {
         String more = names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "";
         return names.stream().limit(MAX_NAMED).map(Object::toString).collect(Collectors.joining(", ", "", more));
     }
 
     /**
-     * Returns the command that forgets these hosts. For more than five hosts it has no names, because {@code onlink
-     * forget} then lists them itself.
+     * Returns the command line that tells the mesh not to expect these hosts back. For more than five hosts it has no
+     * names, because {@code onlink forget} then lists them itself.
      */
     public static String forget(List<?> hosts) {
         return hosts.size() > MAX_NAMED
@@ -82,7 +82,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
                 : hosts.stream().map(Object::toString).collect(Collectors.joining(" ", "onlink forget ", ""));
     }
 
-    /** Returns the warning of {@code reset}, {@code leave} and {@code cleanup} if no member learns of the leave. */
+    /** Returns the warning that the host {@code self} leaves without telling the mesh, and how to repair that. */
     public static String untold(Object self, String reason, boolean hasGrants) {
         return "warning: the other hosts are not told that " + self + " leaves: " + reason
                 + "\nThey expect it back. If it leaves for good, run this on "
@@ -110,7 +110,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         return command.isEmpty() ? advice : advice + ": " + command;
     }
 
-    /** The problems that no other one explains: errors first, and causes before symptoms. */
+    /** Returns the problems without those that are symptoms of an error among them. Errors come before notes. */
     public static List<Problem> causesAmong(Collection<Problem> all) {
         Set<List<?>> errors = new HashSet<>();
         all.stream().filter(one -> !one.isNote).forEach(one -> errors.add(List.of(one.code, one.subject)));
@@ -125,7 +125,7 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
                 .toList();
     }
 
-    /** One line for another Onlink process: the components, separated by tabs. */
+    /** Returns this problem as one line of tab-separated fields, which another Onlink process can decode. */
     public String encode() {
         return String.join("\t", code.name(), Boolean.toString(isNote), subject, text, advice, command) + "\n";
     }

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How far a new host has got, for {@code onlink init} and {@code onlink join}.
+ * How far a new host's agent has got in its start. {@code onlink init} and {@code onlink join} show it to the user.
  *
  * @param text what the host waits for, or what it has achieved; may be empty
  * @param peers in the stage {@link Stage#UNTESTED}, the tunnel addresses to ping
@@ -17,7 +17,7 @@ public record Progress(Stage stage, String text, List<Ip> peers) {
     public enum Stage {
         /** The agent is still starting, and needs nothing from others. */
         WORKING,
-        /** The agent waits for another host, or for a person. */
+        /** The agent cannot finish its start until another host answers, or a person acts. */
         WAITING,
         /** The agent is ready, but no peer has answered through the tunnel. */
         UNANSWERED,
@@ -29,7 +29,7 @@ public record Progress(Stage stage, String text, List<Ip> peers) {
         CONNECTED
     }
 
-    /** One line for another Onlink process: the components, separated by tabs. */
+    /** Returns this progress as one line of tab-separated fields, which the agent sends to a waiting command. */
     public String encode() {
         return stage + "\t" + Problem.printable(text)
                 + peers.stream().map(peer -> "\t" + peer).collect(Collectors.joining());

@@ -11,16 +11,16 @@ import java.util.stream.Collectors;
 /**
  * What a node says about itself when another one asks. All texts are short and printable, wherever they come from.
  *
- * @param problems the number of its problems, as in the verdict of {@code onlink status}
+ * @param problems the number of its errors, without notes and symptoms, as {@code onlink status} counts them
  * @param problemCode the code of the most important problem; empty if there is none
  * @param problem the text of that problem
- * @param settings the settings that nodes share, and the fingerprints of its keys
+ * @param settings by name, its values of the settings that nodes share, and the fingerprints of its keys
  * @param peers the number of its peers
  * @param reached the number of peers that answer through the tunnel
  * @param encrypted the number of peers with which it encrypts
  * @param paths its paths to peers, at most {@value #MAX_PATHS}
- * @param allPaths whether {@code paths} is complete; otherwise it has only bad paths
- * @param badPaths the number of its bad paths, listed or not
+ * @param allPaths whether {@code paths} is complete; otherwise it has only paths with a known fault
+ * @param badPaths the number of its paths with a known fault, listed or not
  * @param relayed for people: the peers that it reaches through relays, such as "c via b"; empty if there are none
  */
 public record Report(
@@ -37,13 +37,13 @@ public record Report(
         String relayed) {
     public static final int MAX_PATHS = 64;
 
-    /** The key in {@link #settings} for the node's join tokens. Its value lists "ID GROUP" for each, with commas. */
+    /** The name under which a report's settings list the node's join tokens: "ID GROUP" for each, with commas. */
     public static final String TOKENS = "join tokens";
 
-    /** Longest text of a problem or a setting, in characters. */
+    /** The most characters that a report has for the text of a problem, a path or a setting. The rest is cut off. */
     public static final int MAX_TEXT = 240;
 
-    /** Longest name, code, verdict or carrier, in characters. */
+    /** The most characters that a report has for a node name, problem code, verdict or carrier name. */
     public static final int MAX_WORD = NodeName.MAX_LENGTH;
 
     public Report {
@@ -54,11 +54,11 @@ public record Report(
     }
 
     /**
-     * The path to one peer; with two families, the worse one.
+     * The reporting node's path to one peer. If it has an IPv4 and an IPv6 path, this is the worse one.
      *
-     * @param verdict the label of a {@link PathVerdict}, perhaps of a later version
+     * @param verdict the label of a {@link PathVerdict}; a newer agent may send an unknown one
      * @param up whether small packets are answered
-     * @param text for people; empty if the path is ok
+     * @param text describes the verdict for users; empty if the path is ok
      */
     public record PeerPath(String peer, String verdict, boolean up, String carrier, String text) {
         public PeerPath {
@@ -73,7 +73,7 @@ public record Report(
             return !verdict.equals(PathVerdict.OK.label()) && !verdict.equals(PathVerdict.NOT_PROBED.label());
         }
 
-        /** Returns the path entry for a member whose subnets get no route. */
+        /** Returns a broken path to a member whose subnets get no route. {@code text} tells users why. */
         public static PeerPath unrouted(String peer, String text) {
             return new PeerPath(peer, PathVerdict.ROUTE_MISSING.label(), false, "-", text);
         }
@@ -90,7 +90,7 @@ public record Report(
         }
     }
 
-    /** The report of a node with this status, with at most {@code maxPaths} paths. */
+    /** Summarizes a node's status as a report. With over {@code maxPaths} paths, it lists only faulty ones. */
     public static Report of(NodeStatus status, Map<String, String> settings, int maxPaths) {
         Map<String, PeerPath> paths = new TreeMap<>();
         status.peers().forEach(peer -> paths.put(peer.peer().name().text(), PeerPath.of(peer)));
@@ -130,7 +130,7 @@ public record Report(
                 .collect(Collectors.joining("; "));
     }
 
-    /** The text in printable ASCII, with at most {@code max} characters. */
+    /** Cuts the text to {@code max} characters, ending in "...", and puts "?" for all but printable ASCII. */
     public static String clipped(String text, int max) {
         String start = text.length() > max ? text.substring(0, max - 3) + "..." : text;
         return start.chars().allMatch(c -> c >= ' ' && c <= '~') ? start : start.replaceAll("[^ -~]", "?");

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/** Tells carriers the names of the peers' links, and which are in use. Valid for one pass; not thread-safe. */
+/** Tells carriers the name of each peer's link, and whether a route uses it. Valid for one pass; not thread-safe. */
 public final class PeerLinks {
-    /** The number of different hashes in link names, 36^5: a hash has five letters and digits. */
+    /** The number of values of the hash that shortens a long node name in a link name: five base-36 digits. */
     private static final long HASHES = 60_466_176;
 
     private final List<Peer> peers;
@@ -32,16 +32,16 @@ public final class PeerLinks {
     private final Set<String> routed;
     private final boolean routesToPeerLinks;
 
-    /** The link names that several peers would get. Null until a carrier asks, which none does in most passes. */
+    /** The link names that two or more peers would get, and that therefore cannot be used. Null until needed. */
     private @Nullable Set<String> shared;
 
-    /** The installed WireGuard peers by link and tunnel address, and the routes through them. Null until a carrier asks. */
+    /** The kernel's WireGuard peers that have a route, by link name and then tunnel address. Null until needed. */
     private @Nullable Map<String, Map<Ip, Installed>> wireGuard;
 
-    /** The peers by their possible tunnel addresses. Null until a carrier asks. */
+    /** Maps the tunnel address of each subnet of each peer to that peer's name. Null until first needed. */
     private @Nullable Map<Ip, NodeName> owners;
 
-    /** A WireGuard peer that an installed route leads to. */
+    /** A peer entry of a WireGuard link in the kernel, and the installed route that sends packets to it. */
     public record Installed(WireGuardPeer peer, Route route) {}
 
     public PeerLinks(List<Peer> peers, Dump dump) {
@@ -53,7 +53,10 @@ public final class PeerLinks {
                 .anyMatch(device -> !device.remote().equals(Ipv4.ANY) && routed.contains(device.name()));
     }
 
-    /** Returns the link's {@link #usualName}, or on a collision a name with the node IP: {@code ol-g_c0000207}. */
+    /**
+     * Returns the name of the peer's own link for the carrier with this letter, such as {@code ol-g-web1} for GRE. If
+     * two peers would get the same name, it has the node IP in hexadecimal instead: {@code ol-g_c0000207}.
+     */
     public String name(char carrier, Peer peer) {
         if (shared == null) {
             Set<String> seen = new HashSet<>();
@@ -93,14 +96,14 @@ public final class PeerLinks {
     }
 
     /**
-     * Returns whether traffic uses the peer's own link of this carrier. Most meshes route through no such link, and
-     * then its {@link #name} is not computed.
+     * Returns whether an installed route uses the link that the carrier with this letter has for this peer alone. Most
+     * meshes route through no such link, and then the link's name is not computed.
      */
     public boolean isRouted(char carrier, Peer peer) {
         return routesToPeerLinks && isRouted(name(carrier, peer));
     }
 
-    /** Returns the WireGuard peer on this link to which a route to {@code peer} leads, even a standby route. */
+    /** Returns the peer's entry on this WireGuard link, if an installed route leads to it, in use or not. */
     public Optional<Installed> installed(String link, Peer peer) {
         Map<Ip, Installed> onLink = wireGuard().get(link);
         return onLink == null
@@ -149,7 +152,7 @@ public final class PeerLinks {
         return !wireGuard().isEmpty() && wireGuard().keySet().stream().anyMatch(link -> isRouted(link, peer));
     }
 
-    /** Returns the peer that owns a subnet with this tunnel address. */
+    /** Returns the peer with this tunnel address. The tunnel address of any of the peer's subnets counts. */
     public Optional<NodeName> owner(Ip address) {
         if (owners == null) {
             owners = new HashMap<>();

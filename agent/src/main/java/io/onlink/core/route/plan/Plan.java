@@ -21,13 +21,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * How this host reaches its peers. Each pass computes one. Routes, protections, probes, host checks, status and
- * metrics follow from it, and from the {@link Hop}s that are chosen among its ways.
+ * How this host reaches its peers. Each pass computes one. Routes, protections, probes, host checks, status and metrics
+ * follow from it, and from the {@link Hop}s that are chosen among its ways.
  *
- * @param peers one entry for each peer and family, IPv4 first
- * @param devices the links that the ways need
- * @param unreachable the destinations of the {@code UnreachableRoutes}
- * @param guardRules what the guard has to check besides plain IPIP on the tunnel
+ * @param peers the ways to each peer, with one entry for each address family, IPv4 first
+ * @param devices the links that the ways need, each with its carrier
+ * @param unreachable the prefixes that get a route of type {@code unreachable}, to keep them off the default route
+ * @param guardRules what the packet guard has to check besides plain IPIP on the tunnel
  */
 public record Plan(
         List<Candidates> peers,
@@ -39,10 +39,10 @@ public record Plan(
             new Plan(List.of(), Map.of(), new Leftovers(List.of(), List.of(), Set.of()), Set.of(), Set.of());
 
     /**
-     * The ways to the subnets of one family of a peer.
+     * The ways by which this host could reach a peer's IPv4 subnets, or its IPv6 subnets. One of them becomes the hop.
      *
-     * @param peer the peer with only its subnets of that family
-     * @param ways the best way first; none if this node lacks the family
+     * @param peer the peer with only its subnets of that address family
+     * @param ways the best way first; none if this node has no subnet of that family
      */
     public record Candidates(Peer peer, List<Way> ways) {
         /** Returns the underlay addresses that the peer's packets may come from. It may send by any of the ways. */
@@ -55,14 +55,14 @@ public record Plan(
         }
     }
 
-    /** Our routes, links and UDP ports that are in the kernel, whether or not a peer or a carrier still wants them. */
+    /** The agent's routes, links and UDP ports in the kernel. Wanted or not, protections must cover them. */
     public record Leftovers(List<Route> routes, List<Device> devices, Set<Integer> ports) {
         static Leftovers of(Dump dump) {
             return new Leftovers(dump.table().all(), dump.devices(), dump.udpPorts());
         }
     }
 
-    /** Computes the plan for the peers in the view, by asking each carrier for its way to each peer. */
+    /** Computes the plan of a pass: asks each carrier for its way to each peer that gets routes. */
     public static Plan of(
             Carriers carriers,
             TunnelSettings settings,
@@ -101,19 +101,22 @@ public record Plan(
         return new Plan(peers, devices, EMPTY.kept, unreachable, Set.of()).over(dump, carriers);
     }
 
-    /** Returns the hop for each peer and family, as {@link CarrierChoice} chooses it. */
+    /** Chooses, for each peer and address family, the way that its routes will use; see {@link CarrierChoice}. */
     public List<Hop> hops(Carriers carriers, TunnelSettings settings, PathFacts facts, Dump dump) {
         return new CarrierChoice(carriers, settings, facts, new NeighbourProof(dump, settings))
                 .hops(this, dump, dump.link(settings.tunnel()).map(Link::mtu).orElse(0));
     }
 
-    /** Returns a copy with the leftovers of this dump, and with guard rules for both the ways and the leftovers. */
+    /** Returns a copy that also covers the routes, links and ports in this kernel dump, with guard rules. */
     public Plan over(Dump dump, Carriers carriers) {
         Plan plan = new Plan(peers, devices, Leftovers.of(dump), unreachable, Set.of());
         return new Plan(peers, devices, plan.kept, unreachable, carriers.guardRules(plan));
     }
 
-    /** Returns a copy with only these leftover routes. The guard rules stay: a peer may still send the old way. */
+    /**
+     * Returns a copy in which only these installed routes still need protection. The rules for the packet guard stay,
+     * because a peer may still send by the old way.
+     */
     public Plan keeping(List<Route> routes) {
         return new Plan(peers, devices, new Leftovers(routes, kept.devices, kept.ports), unreachable, guardRules);
     }
@@ -125,7 +128,7 @@ public record Plan(
         return new Plan(others, devices, kept, unreachable, guardRules);
     }
 
-    /** The addresses that this host has routes through or links to, or is about to. */
+    /** Returns the underlay addresses of other hosts to which a planned or installed route or link sends. */
     public Set<Ipv4> endpoints() {
         Set<Ipv4> endpoints = new HashSet<>();
         peers.forEach(peer -> endpoints.addAll(peer.endpoints()));
@@ -136,14 +139,14 @@ public record Plan(
         return endpoints;
     }
 
-    /** The links of carriers that are wanted or left over. */
+    /** Returns the carriers' links that this plan needs or that are still in the kernel, each name once. */
     public Collection<Device> allDevices() {
         Map<String, Device> byName = new HashMap<>();
         Stream.concat(kept.devices.stream(), devices.keySet().stream()).forEach(one -> byName.put(one.name(), one));
         return byName.values();
     }
 
-    /** Returns whether a carrier needs a UDP port, or one of our ports is still open in the kernel. */
+    /** Returns whether a planned link needs a UDP port for decapsulation, or the kernel still has one of ours. */
     public boolean hasUdpPort() {
         return !kept.ports.isEmpty() || !DevicePlan.ports(devices.keySet()).isEmpty();
     }

@@ -3,19 +3,22 @@ package io.onlink.core.route.plan;
 import io.onlink.base.inet.Family;
 import io.onlink.core.mesh.NodeName;
 
-/** Says whether probes pass to each peer. The default methods answer as if nothing were known. */
+/** Tells the loop whether probes through the tunnels reach each peer. The defaults mean that nothing is known. */
 public interface ProbeResults {
-    /** The result of probes through the carrier with this {@link Carrier.Format#id}. */
+    /** Returns what the latest probes to the peer have shown for the carrier with this {@link Carrier.Format#id}. */
     default Trial trial(NodeName peer, Family family, int carrier) {
         return Trial.UNKNOWN;
     }
 
-    /** Whether probes through the carrier in use are answered: {@link Trial#PASSES} or {@link Trial#FAILS} if that is known. */
+    /** Returns whether the peer answers probes through the carrier that its routes use: PASSES, FAILS or UNKNOWN. */
     default Trial inUse(NodeName peer, Family family) {
         return Trial.UNKNOWN;
     }
 
-    /** Returns whether the peer is relayed or behind shared NAT, and has answered no probe since it got routes. */
+    /**
+     * Returns whether only the tunnel can reach the peer (relay, shared NAT), and no probe has been answered since it
+     * got routes. A failed liveness probe then does not show that its host is dead.
+     */
     default boolean isUntried(NodeName peer) {
         return false;
     }

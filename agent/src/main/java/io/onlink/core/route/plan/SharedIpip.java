@@ -7,7 +7,7 @@ import io.onlink.linux.model.Via;
 import java.util.Optional;
 import java.util.Set;
 
-/** IPIP (RFC 2003) through the tunnel that all peers share. Every agent receives it. */
+/** The default carrier: IPIP (RFC 2003) through one tunnel link for all peers. Every agent can receive it. */
 public final class SharedIpip implements Carrier {
     public static final Format FORMAT =
             new Format(1, "ipip", LinkPlan.OVERHEAD, Set.of(Family.IPV4), Optional.of(Outer.IPIP));

@@ -23,10 +23,12 @@ public final class TrialSource {
     private TrialSource() {}
 
     /**
-     * The source for a carrier, by the id of its format. Empty if the trials come from the tunnel's address.
+     * Returns the source address, as a /128, of the trials through one carrier. Empty if they come from the sender's
+     * tunnel address: for IPv4, for a subnet longer than /96, and with a peer that lacks this feature.
      *
-     * @param subnet of the sender
-     * @param peer the other end, whether it sends or receives
+     * @param subnet the subnet of the host that sends the trials
+     * @param carrier the carrier's {@link Carrier.Format#id}
+     * @param peer the other host, whether it sends or receives
      */
     public static Optional<Prefix> of(Prefix subnet, int carrier, Peer peer) {
         return subnet.family() == Family.IPV6

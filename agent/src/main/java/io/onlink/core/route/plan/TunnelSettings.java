@@ -21,17 +21,17 @@ import java.util.stream.Stream;
  */
 public record TunnelSettings(
         String tunnel, List<Prefix> subnets, Ipv4 nodeIp, int mtu, String bridge, boolean forwarding) {
-    /** The first IPv4 subnet or, without one, the first IPv6 subnet. */
+    /** Returns this node's first IPv4 subnet or, if it has none, its first IPv6 subnet. */
     public Prefix subnet() {
         return subnet(Family.IPV4).orElse(subnets.get(0));
     }
 
-    /** The first subnet of a family. */
+    /** Returns this node's first subnet of this address family, from which its links get their addresses. */
     public Optional<Prefix> subnet(Family family) {
         return family.among(subnets).stream().findFirst();
     }
 
-    /** The first subnet of each family, IPv4 first. */
+    /** Returns the subnets from which this node's links get addresses: the first of each family, IPv4 first. */
     public List<Prefix> firstSubnets() {
         return Stream.of(Family.values())
                 .flatMap(family -> subnet(family).stream())
@@ -47,7 +47,7 @@ public record TunnelSettings(
                 .toList();
     }
 
-    /** The tunnel's own address; none without an IPv4 subnet. */
+    /** Returns this node's tunnel address for the shared IPIP link, as a /32; none if it has no IPv4 subnet. */
     public List<Link.Address> tunnelAddresses() {
         return tunnelAddresses(Set.of(Family.IPV4));
     }

@@ -17,17 +17,17 @@ import java.util.stream.Stream;
  * How a carrier reaches one peer.
  *
  * @param endpoint the underlay address that the packets go to, and that the peer's packets come from
- * @param device the link that has to be created for it
- * @param esp whether its packets are to be encrypted; {@link Hop#encrypted} says whether they are
- * @param wireGuard present if WireGuard encrypts them
+ * @param device the link that has to be created for this way, if any
+ * @param esp whether the packets should be encrypted with ESP; {@link Hop#encrypted} says whether they are
+ * @param wireGuard the peer's WireGuard key and endpoint; present only if WireGuard encrypts the packets
  */
 public record Way(
         Carrier carrier, Ipv4 endpoint, Via via, Optional<Device> device, boolean esp, Optional<Remote> wireGuard) {
     /**
-     * The peer as a WireGuard link knows it.
+     * What a WireGuard link needs to know about a peer: its public key, and where to send its packets.
      *
      * @param endpoint where WireGuard sends the packets; empty to keep the endpoint that the kernel has
-     * @param relay the node that forwards the packets
+     * @param relay the node that forwards the packets; empty if there is none
      */
     public record Remote(WireGuardKey key, Optional<UdpEndpoint> endpoint, Optional<NodeName> relay) {}
 
@@ -73,12 +73,12 @@ public record Way(
         return relay().isEmpty() ? name() : name() + " via " + relay().get();
     }
 
-    /** The name of its carrier, such as ipip. */
+    /** Returns the name of this way's carrier, such as {@code ipip}. */
     public String name() {
         return carrier.format().name();
     }
 
-    /** Returns a copy that asks for ESP, if the way has outer packets that ESP can protect. */
+    /** Returns a copy that asks for ESP encryption, unless the way uses WireGuard or has no outer header. */
     Way withEsp() {
         return new Way(carrier, endpoint, via, device, takesEsp(), wireGuard);
     }
@@ -87,7 +87,10 @@ public record Way(
         return wireGuard.isEmpty() && carrier.format().outer().isPresent();
     }
 
-    /** Returns the outer packets that this host's firewall must accept. It sees ESP packets again after decryption. */
+    /**
+     * Returns the outer protocols that this host's firewall must accept for this way. With ESP, that includes the
+     * carrier's own protocol, because the firewall sees each packet again after decryption.
+     */
     public List<Outer> outers() {
         return Stream.concat(carrier.format().outer().stream(), esp ? Stream.of(Outer.ESP) : Stream.empty())
                 .distinct()
