@@ -18,20 +18,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Computes the desired routes and nexthop objects from the hops. */
+/** Computes the routes and nexthop objects that the kernel should have, from the ways that were chosen to the peers. */
 final class DesiredTable {
-    /** First id for our nexthop objects. Other programs usually count up from 1. */
+    /** The lowest id that Onlink gives to a nexthop object in the kernel. Other programs usually count up from 1. */
     static final long FIRST_NEXTHOP = 114_000_001L;
 
-    /** Marks a peer that has no nexthop object yet. The kernel never uses this id. */
+    /** The nexthop id of a peer that has no nexthop object yet. The kernel never uses this id. */
     private static final long NO_ID = 0;
 
     private DesiredTable() {}
 
     /**
-     * The routes of the carriers in use, and standby routes for the other candidates.
+     * Returns the desired routes to the peers. Each way that is not in use gets standby routes, which only trials take.
      *
-     * @param nexthops whether routes through the tunnel use nexthop objects
+     * @param nexthops whether routes through the IPIP tunnel use nexthop objects
      */
     static Table of(List<Hop> hops, Dump dump, boolean nexthops) {
         List<Hop> tunnelled = new ArrayList<>();
@@ -69,11 +69,11 @@ final class DesiredTable {
     }
 
     /**
-     * Returns a nexthop object for each peer, and adds a route with it for each subnet.
+     * Returns a nexthop object for each peer, and adds the peer's routes through that object to {@code routes}.
      *
-     * <p>A peer keeps its nexthop object: the one with its node IP, or else the one that its routes use. So a new node
-     * IP needs only one change for all routes. An altered object is not kept, because it may be a group, and the kernel
-     * cannot turn a group into a single nexthop. New objects get unused ids.
+     * <p>A peer keeps its installed object: the one with its node IP, or else the one that its routes use. So a new
+     * node IP needs only one change for all routes. An object that another program has altered is not kept: it may be a
+     * group, which the kernel cannot turn into a single nexthop. New objects get unused ids.
      */
     private static List<Nexthop> throughNexthops(List<Hop> peers, Dump dump, List<Route> routes) {
         long[] ids = new long[peers.size()];

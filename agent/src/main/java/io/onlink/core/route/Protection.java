@@ -6,24 +6,27 @@ import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 
 /**
- * Kernel state that has to be in place before a route may exist: IPsec policies, the packet guard. Each pass calls
- * {@link #ensure}, {@link #widen} and {@link #narrow} in this order, so that every peer with a route is covered at all
- * times. A {@link KernelException} ends the pass, and the next one starts again.
+ * Kernel state that must be in place before a route to a peer may exist, such as IPsec policies or the packet guard.
+ * Each pass calls {@link #ensure}, {@link #widen} and {@link #narrow} in this order, so that every peer with a route is
+ * covered at all times. A {@link KernelException} ends the pass, and the next pass starts again.
  */
 public interface Protection {
     /** Tells the protection about this host's current links. Called before each {@link #ensure}. */
     default void follow(Dump dump) {}
 
     /**
-     * Covers at least the installed routes, which are all that this plan has. Called before the tunnel is up, and
-     * before the bridge has an address.
+     * Creates or repairs this protection in the kernel, at least for the existing routes. {@code installed} has those
+     * routes and no peers. Called before the tunnel is up, and before the bridge has an address.
      */
     default void ensure(Plan installed) throws KernelException {}
 
-    /** Covers the plan's peers in addition to those already covered. Called before links and routes change. */
+    /** Extends this protection to the plan's peers, and removes nothing. Called before their routes are written. */
     default void widen(Plan plan) throws KernelException {}
 
-    /** Stops covering what the plan lacks. Called after routes have changed, on the last protection first. */
+    /**
+     * Removes this protection from the peers and routes that the plan lacks. A pass calls this after it has written the
+     * routes, and takes the protections in reverse order.
+     */
     default void narrow(Plan plan) throws KernelException {}
 
     /** Returns whether this host relays for the peer at this tunnel address. Relaying needs a route to the peer. */

@@ -17,17 +17,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of one pass.
+ * What one pass has found in the kernel and changed there. Status, metrics and probes read it.
  *
  * @param view the peers to route to
- * @param plan the ways to those peers, and what is left over after the pass
+ * @param plan the ways to those peers, and Onlink's routes and links that remain although no peer needs them
  * @param dump the kernel's state before routes were changed
- * @param desired the desired routes and nexthop objects
- * @param applied successful changes, in order
- * @param failures refused changes
- * @param tunnelUp whether the tunnel exists, is up and has its address
- * @param hops the carrier of each peer and family
- * @param workloadMtu the largest packet in bytes that every carrier in normal use takes; 0 without a tunnel
+ * @param desired the routes and nexthop objects that the kernel should have
+ * @param applied the changes that the kernel has accepted, in order
+ * @param failures the changes that the kernel has refused
+ * @param tunnelUp whether the IPIP tunnel exists, is up and has its address
+ * @param hops the way in use for each peer and address family
+ * @param workloadMtu the MTU for workloads in bytes, which fits every carrier but the fallbacks; 0 without a tunnel
  */
 public record ReconcileResult(
         PeerView view,
@@ -44,7 +44,7 @@ public record ReconcileResult(
         failures = List.copyOf(failures);
     }
 
-    /** Whether the kernel is as desired, except for conflicts with foreign routes and for single links that do not forward. */
+    /** Returns whether the pass succeeded, apart from conflicting routes and single links that refuse to forward. */
     public boolean good() {
         return tunnelUp
                 && failures.stream()
@@ -53,29 +53,29 @@ public record ReconcileResult(
                                         && !enable.link().isEmpty()));
     }
 
-    /** Whether the kernel is now as desired. */
+    /** Returns whether the tunnel is up and the kernel has accepted every change, so that no retry is needed. */
     public boolean settled() {
         return tunnelUp && failures.isEmpty();
     }
 
-    /** The refused changes that leave a subnet without its route. */
+    /** Returns the destinations whose route the pass could not write, each with the kernel's first refusal. */
     public Map<Prefix, Failure> missing() {
         Map<Prefix, Failure> missing = new HashMap<>();
         failures.forEach(failure -> failure.change().destination().ifPresent(dst -> missing.putIfAbsent(dst, failure)));
         return missing;
     }
 
-    /** Changes that the kernel refused for any reason. */
+    /** Returns the changes that the kernel has refused in this pass, without their errors. */
     public Set<Change> refused() {
         return failures.stream().map(Failure::change).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Number of desired routes that are in the kernel now. */
+    /** Returns how many of the desired routes to peers are in the kernel after the pass; 0 if the tunnel is down. */
     public int installed() {
         return tunnelUp ? Math.max(0, desired.routes().size() - missing().size()) : 0;
     }
 
-    /** The names of the links that encapsulate: the tunnel, and those of other carriers. */
+    /** Returns the names of all links that encapsulate: the IPIP link {@code tunnel}, and those of other carriers. */
     public List<String> tunnelLinks(String tunnel) {
         return Stream.concat(Stream.of(tunnel), dump.devices().stream().map(Device::name))
                 .toList();

@@ -59,7 +59,7 @@ public final class Reconciler {
     private Carriers carriers = Carriers.PLAIN;
     private UnreachableRoutes unreachable = UnreachableRoutes.NONE;
 
-    /** Whether the mesh has had more than {@link #maxPlainPeers} peers at any time since the agent's start. */
+    /** True once the mesh has had enough peers for routes to use nexthop objects. It stays true if the mesh shrinks. */
     private boolean largeMesh;
 
     private boolean tunnelUp;
@@ -90,8 +90,8 @@ public final class Reconciler {
     }
 
     /**
-     * Tells the reconciler which hosts have stopped being peers, before the next pass removes their routes. The links
-     * to an expelled host are deleted without the delay that applies to other unused links.
+     * Tells the reconciler which hosts have stopped being peers, before the next pass removes their routes. If a host
+     * is no longer trusted, the links to it are deleted without the delay that applies to other unused links.
      */
     public void departed(Map<NodeName, Departure> hosts) {
         unreachable.departed(hosts);
@@ -126,14 +126,14 @@ public final class Reconciler {
     }
 
     /**
-     * Returns whether the tunnel was up and had its addresses when the kernel's state was last read, even if that pass
-     * failed afterwards.
+     * Returns whether the IPIP tunnel was up and had its addresses when the kernel's state was last read, even if that
+     * pass failed afterwards.
      */
     public boolean tunnelUp() {
         return tunnelUp;
     }
 
-    /** Runs one pass without any probe results. Unused links of carriers are kept. */
+    /** Runs one pass as if nothing were known about the paths to the peers. The pass deletes no unused tunnel link. */
     public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
             throws KernelException {
         return reconcile(admit, mayDelete, PathFacts.NONE, OptionalLong.empty());
@@ -208,14 +208,14 @@ public final class Reconciler {
         return dump;
     }
 
-    /** A pass is one run of {@link #reconcile}. Its methods are the steps, and its fields hold their results. */
+    /** One call of {@link Reconciler#reconcile}. The methods are its steps, and the fields hold their results. */
     private final class Pass {
         private final PathFacts facts;
         private final OptionalLong now;
         private final List<Change> applied = new ArrayList<>();
         private final List<Failure> failures = new ArrayList<>();
 
-        /** The kernel's state. It is read again after links change, because routes name links by index. */
+        /** The kernel's links and routes as last read. A change of links needs a new dump, for their indexes. */
         private Dump dump = readKernel();
 
         private PeerView view = PeerView.EMPTY;
@@ -300,7 +300,7 @@ public final class Reconciler {
             }
         }
 
-        /** Creates and configures the links of the carriers, and then the WireGuard peers. */
+        /** Creates and configures the carriers' links that the plan needs, and then the peers of WireGuard links. */
         void prepareCarriers() throws KernelException {
             // A link can be configured only when it exists, so each iteration computes the missing changes again. No
             // change is tried twice.
@@ -372,7 +372,7 @@ public final class Reconciler {
             }
         }
 
-        /** Narrows each {@link Protection} to what the routes still need, the last protection first. */
+        /** Removes each {@link Protection} from hosts that are not peers and have no route in {@code leftOver}. */
         void unprotectFormerPeers(List<Route> leftOver) throws KernelException {
             plan = plan.keeping(leftOver);
             for (int i = protections.size() - 1; i >= 0; i--) {

@@ -20,11 +20,10 @@ public final class RouteDiff {
     private RouteDiff() {}
 
     /**
-     * Returns the changes in a safe order: additions before deletions. A nexthop object is added before the routes that
-     * use it, and deleted after them.
+     * Returns the changes that turn the installed routes into the desired ones, additions before deletions. A nexthop
+     * object is added before the routes that use it, and deleted after them.
      *
-     * @param mayDelete says which undesired destinations may be deleted. The others keep their routes and nexthop
-     *     objects
+     * @param mayDelete says which undesired destinations may lose their routes and nexthop objects
      */
     public static List<Change> between(Table installed, Table desired, Predicate<Prefix> mayDelete) {
         Map<Long, Nexthop> unusedNexthops = new LinkedHashMap<>();
@@ -60,7 +59,7 @@ public final class RouteDiff {
         return changes;
     }
 
-    /** Adds the changes for the desired destinations. Returns the installed routes to all other destinations. */
+    /** Appends the changes that write the desired routes. Returns the installed routes to undesired destinations. */
     private static List<Route> addAndReplace(Table installed, Table desired, List<Change> changes) {
         List<Route> have = installed.routes();
         List<Route> others = new ArrayList<>();
@@ -84,10 +83,10 @@ public final class RouteDiff {
     }
 
     /**
-     * Adds the changes that turn the routes {@code found} for one destination into the route {@code want}. Several can
-     * exist if they differ in metric, tos or gateway. Surplus routes are deleted first, because one may have the
-     * kernel's key of the desired route. An altered route is deleted, because a replacement would miss it if its key
-     * differs.
+     * Appends the changes that turn the installed routes {@code found} for one destination into the route {@code want}.
+     * Several can exist if they differ in metric, tos or gateway. Surplus routes are deleted first, because one may
+     * have the kernel's key of the desired route. A route that another program has altered is deleted, because a
+     * replacement would miss it if its key differs.
      */
     private static void replace(List<Route> found, Route want, List<Change> changes) {
         Optional<Route> keep = found.stream()
@@ -104,7 +103,7 @@ public final class RouteDiff {
         }
     }
 
-    /** Returns whether {@code have} needs no change. A gateway that comes from a nexthop object is ignored. */
+    /** Returns whether the installed route equals the desired one, ignoring the gateway of a nexthop object. */
     private static boolean matches(Route have, Route want) {
         return have.equals(want)
                 || (have.intact()

@@ -24,18 +24,18 @@ import java.util.stream.LongStream;
  * <p>Not thread-safe; times are in nanoseconds.
  */
 final class StuckPeers {
-    /** The wait before a peer is first re-created. WireGuard itself begins a new handshake after 15 silent seconds. */
+    /** Nanoseconds until a failing WireGuard peer is first re-created. WireGuard retries by itself after 15 s. */
     private static final long FIRST = TimeUnit.SECONDS.toNanos(20);
 
-    /** The wait between re-creations of a peer doubles up to this limit, because the path may be closed for good. */
+    /** The wait between re-creations of a failing WireGuard peer doubles up to this: its path may never open. */
     private static final long LONGEST = TimeUnit.MINUTES.toNanos(5);
 
-    /** The wait before a peer is re-created. {@code received} is the kernel's count of its bytes at the start. */
+    /** The wait until a failing WireGuard peer is re-created. It restarts if its count of received bytes changes. */
     private record Wait(long since, long nanos, long received) {}
 
     private Map<Change.DeleteWireGuardPeer, Wait> waits = Map.of();
 
-    /** Returns the WireGuard peers to delete and add again in this pass, and starts their next wait. */
+    /** Returns the WireGuard peers that have failed for long enough to be deleted and added again in this pass. */
     Set<Change.DeleteWireGuardPeer> due(Dump dump, Plan plan, PathFacts facts, long now) {
         Set<Change.DeleteWireGuardPeer> due = new HashSet<>();
         Map<Change.DeleteWireGuardPeer, Wait> next = new HashMap<>();
@@ -79,7 +79,7 @@ final class StuckPeers {
         return fails.keySet();
     }
 
-    /** Returns the times at which the failing peers are due to be re-created. */
+    /** Returns when each WireGuard peer with failing trials is deleted and added again, in monotonic nanoseconds. */
     LongStream deadlines() {
         return waits.values().stream().mapToLong(wait -> wait.since + wait.nanos);
     }

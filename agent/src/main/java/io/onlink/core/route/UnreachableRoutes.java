@@ -32,17 +32,17 @@ public interface UnreachableRoutes {
     /** Returns the destinations that need an unreachable route, given the kernel's state and the peers. */
     Set<Prefix> desired(Dump dump, PeerView view);
 
-    /** Returns the destinations from the last call of {@link #desired} that also get {@link Sinks}. */
+    /** Returns those unreachable destinations whose packets are to be discarded without an ICMP error. */
     default Set<Prefix> sinks() {
         return Set.of();
     }
 
-    /** Receives the hosts that have left or lost their routes. Called before the first view that lacks them. */
+    /** Notes which hosts have left or lost their routes, and why. Called before the pass that removes the routes. */
     default void departed(Map<NodeName, Departure> hosts) {}
 
     /**
-     * Returns {@code desired} plus the peers' {@link Placeholder} addresses, so that no tunnel packet to a placeholder
-     * follows the default route. A placeholder stays in the result while it is the gateway of a route.
+     * Returns the destinations of unreachable routes: {@code desired} plus the peers' {@link Placeholder} addresses,
+     * which must not follow the default route. A placeholder stays in the result while it is the gateway of a route.
      */
     static Set<Prefix> withPlaceholders(Set<Prefix> desired, Dump dump, PeerView view) {
         Set<Prefix> placeholders = new HashSet<>();
@@ -76,13 +76,13 @@ public interface UnreachableRoutes {
                 .toList();
     }
 
-    /** Returns the changes that delete all our unreachable routes and {@link Sinks}. */
+    /** Returns the changes that delete Onlink's unreachable routes, and its routes that discard packets silently. */
     static List<Change> deleteAll(Dump dump) {
         return Stream.concat(changesOfSinks(dump, Set.of()).stream(), changes(dump, Set.of()).stream())
                 .toList();
     }
 
-    /** Returns the changes after which exactly the desired destinations have {@link Sinks}. */
+    /** Returns the route changes after which packets are discarded silently for exactly the desired destinations. */
     static List<Change> changesOfSinks(Dump dump, Set<Prefix> desired) {
         Sinks installed = dump.table().sinks();
         List<Change> changes = new ArrayList<>();
@@ -100,9 +100,9 @@ public interface UnreachableRoutes {
     }
 
     /**
-     * Returns whether the kernel has refused an unreachable route that is not needed: another program has the same IPv6
-     * route (IPv6 ignores that the protocols differ), the kernel has no IPv6, or the second route of a sink still
-     * exists.
+     * Returns whether the failure is about an unreachable route and can be ignored: another program has the same IPv6
+     * route (IPv6 ignores that the protocols differ), the kernel has no IPv6, or the route of {@link Sinks} that leads
+     * into the tunnel exists already.
      */
     static boolean isHarmless(Failure failure) {
         return failure.change() instanceof Change.SetUnreachable route

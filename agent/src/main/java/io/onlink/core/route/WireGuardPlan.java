@@ -28,8 +28,8 @@ final class WireGuardPlan {
     /**
      * The changes that delete unused WireGuard peers, by urgency.
      *
-     * @param now deletions for nodes that have left, or lost a prefix
-     * @param later deletions for members, which may still send through WireGuard for a while
+     * @param now to apply at once, for nodes that have left the mesh or no longer own one of their allowed IPs
+     * @param later to apply after a delay, for members that may still send through WireGuard
      */
     record Deletions(List<Change> now, List<Change> later) {}
 
@@ -87,8 +87,8 @@ final class WireGuardPlan {
     }
 
     /**
-     * Returns whether to keep the endpoint that the kernel has learned from the peer's packets, which may be a NAT
-     * gateway. A node IP is written as the endpoint only once: before the routes have it as their gateway.
+     * Returns whether a WireGuard peer keeps the endpoint that the kernel has learned from its packets, which may be a
+     * NAT gateway. That is so once a route to the peer has the wanted endpoint's address as its gateway.
      */
     private static boolean keepsEndpoint(WireGuardPeer there, WireGuardPeer wanted, Map<Prefix, Ipv4> nodeIps) {
         return there.endpoint().isPresent()
@@ -108,9 +108,9 @@ final class WireGuardPlan {
     }
 
     /**
-     * The changes that delete the peers that no way needs.
+     * Returns the changes that delete the WireGuard peers that no way of the plan needs.
      *
-     * @param remaining our routes that stay although no peer wants them; they keep their WireGuard peers
+     * @param remaining Onlink's routes that stay although no peer needs them; they keep their WireGuard peers
      */
     static Deletions delete(Dump dump, Plan plan, List<Route> remaining) {
         Deletions changes = new Deletions(new ArrayList<>(), new ArrayList<>());
@@ -144,7 +144,7 @@ final class WireGuardPlan {
         return !owned.isEmpty() && owned.containsAll(peer.allowed());
     }
 
-    /** Returns the WireGuard peers that the plan needs on this link. Both families of a node share one peer. */
+    /** Returns the WireGuard peers that the plan needs on this link, by public key. IPv4 and IPv6 share one peer. */
     private static Map<WireGuardKey, WireGuardPeer> peers(Plan plan, String link) {
         Map<WireGuardKey, WireGuardPeer> peers = new LinkedHashMap<>();
         for (Plan.Candidates to : plan.peers()) {

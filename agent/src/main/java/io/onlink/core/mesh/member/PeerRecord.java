@@ -32,18 +32,16 @@ abstract sealed class PeerRecord {
 
     /** A silent or absent peer. Gossip does not hear its agent, so its kernel gets liveness probes. */
     abstract static sealed class Unheard extends PeerRecord {
-        /** Gossip stopped hearing the peer's agent at this time. */
+        /** When gossip stopped hearing the peer's agent, in monotonic nanoseconds. */
         final long silentSince;
 
-        /**
-         * The setting {@code hold}, the time limit for the peer's routes, counts from here. Empty if no limit applies.
-         */
+        /** When the hold began, which limits how long the routes stay, in nanoseconds; empty if no limit applies. */
         OptionalLong holdSince = OptionalLong.empty();
 
-        /** The peer's host has answered a probe through the tunnel since gossip stopped hearing its agent. */
+        /** True if the peer's host has answered through the tunnel since gossip stopped hearing its agent. */
         boolean reached;
 
-        /** The peer's host is probed again at this time. */
+        /** When the next liveness probe of the peer's host is due, in monotonic nanoseconds. */
         long askAt;
 
         private Unheard(Advertisement advert, PeerState state, long silentSince, long askAt) {
@@ -52,17 +50,17 @@ abstract sealed class PeerRecord {
             this.askAt = askAt;
         }
 
-        /** Returns when the next liveness probe of the peer's host is due. */
+        /** Returns when the next liveness probe of the peer's host is due, in monotonic nanoseconds. */
         long nextQuestion() {
             return askAt;
         }
 
-        /** Returns the host's rank among the hosts whose liveness probes are due. The lowest rank is probed first. */
+        /** Returns a sort key for the peers whose liveness probes are due. The lowest key is probed first. */
         abstract long rank(long now);
 
         /**
-         * Records that a liveness probe is sent now, and returns the advertisement of the host to probe. If that
-         * advertisement has no subnets, the host is probed only on the underlay, not through the tunnel.
+         * Records that a liveness probe with the serial number {@code turn} is sent now, and returns the advertisement
+         * of the host to probe. If that has no subnets, the host is probed only on the underlay.
          */
         abstract Advertisement ask(long turn, long now);
     }
@@ -72,16 +70,16 @@ abstract sealed class PeerRecord {
         /** Why this host keeps its routes to the silent peer, according to the last liveness probe. */
         Silence silence = Silence.ASKED;
 
-        /** When the peer's host last answered through the tunnel or on the underlay; at first, when it fell silent. */
+        /** When the peer's host last answered a liveness probe, or else fell silent, in monotonic nanoseconds. */
         long answeredAt;
 
-        /** The pending liveness probe was sent at this time. It is empty if no probe awaits a result. */
+        /** When the liveness probe that awaits its result was sent, in nanoseconds; empty if there is none. */
         OptionalLong askedAt = OptionalLong.empty();
 
         /** True if the peer is a LAN's gateway and has not answered in time, so that a standby should take over. */
         boolean yields;
 
-        /** This agent knows the peer only from its state directory, and has had no answer from it yet. */
+        /** True if the peer was loaded from disk at the agent's start, and has not answered since. */
         boolean cached;
 
         /** True if the peer has been absent, so that another host may have taken its subnet meanwhile. */
@@ -98,7 +96,7 @@ abstract sealed class PeerRecord {
             answeredAt = now;
         }
 
-        /** Creates the record of a peer that gets its routes back, because it has answered through the tunnel. */
+        /** Makes an absent peer silent again, with routes, because its host has answered through the tunnel. */
         Silent(Absent before, long now) {
             super(before.advert, PeerState.SILENT, before.silentSince, now);
             silence = Silence.REACHABLE;
@@ -140,10 +138,10 @@ abstract sealed class PeerRecord {
     static final class Absent extends Unheard {
         final Absence absence;
 
-        /** This agent stops probing the absent peer at this time. */
+        /** When this agent stops probing the absent peer and counts it as gone, in monotonic nanoseconds. */
         final long until;
 
-        /** A machine has answered at the peer's node IP since this time, but not through the tunnel. */
+        /** Since when liveness probes are answered only on the underlay, in nanoseconds; empty if they are not. */
         OptionalLong onUnderlaySince = OptionalLong.empty();
 
         private boolean urgent;

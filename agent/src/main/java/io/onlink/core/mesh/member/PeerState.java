@@ -57,12 +57,12 @@ public enum PeerState {
     }
 
     /**
-     * A reason says why a peer enters a state. With a {@link Departure}, this host removes its routes to the peer; with
-     * a {@link Silence}, it keeps them.
+     * Why a peer enters a {@link PeerState}. With a {@link Departure}, this host removes its routes to the peer; with a
+     * {@link Silence}, it keeps them.
      */
     public sealed interface Reason permits Departure, Silence, Event {}
 
-    /** An event says why a peer's state changes: gossip hears its agent, or this agent stops probing an absent peer. */
+    /** Why a peer becomes alive ({@code HEARD} in gossip), or why an absent peer gets no more liveness probes. */
     enum Event implements Reason {
         HEARD,
         TIME_IS_UP,

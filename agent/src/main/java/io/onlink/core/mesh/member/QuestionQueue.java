@@ -17,21 +17,18 @@ import java.util.stream.Stream;
  * one for absent peers. Times are nanoseconds of a monotonic clock.
  */
 final class QuestionQueue<P extends PeerRecord.Unheard> {
-    /** At most this many hosts are probed per {@link #ROUND}. A probe opens about 17 sockets, which delays gossip. */
+    /** The most liveness probes per 625 ms. A probe opens about 17 sockets, which delays gossip. */
     static final int MAX_ASKED = 100;
 
-    /**
-     * At most this many absent peers are probed per {@link #ROUND}. The same limit applies to silent peers while this
-     * host is isolated.
-     */
+    /** The most liveness probes per 625 ms for absent peers, and for silent peers while this host is isolated. */
     static final int MAX_ASKED_ALONE = 3;
 
     static final Duration ROUND = Duration.ofMillis(625);
 
     /**
-     * This time enforces the limit of N probes per {@link #ROUND}: each probe advances it by {@code ROUND / N},
-     * starting from now if it is in the past. No probe is sent while it is about one {@code ROUND} or more in the
-     * future.
+     * The time, in nanoseconds, until which earlier liveness probes have used up the rate limit. At a limit of N probes
+     * per 625 ms, each probe adds 625 ms / N, starting from now if the time is in the past. No probe is sent while the
+     * time is about 625 ms or more in the future.
      */
     private OptionalLong usedUntil = OptionalLong.empty();
 
@@ -58,8 +55,8 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
     }
 
     /**
-     * Returns the hosts to probe now. Hosts that match {@code alone} are probed at the lower rate of
-     * {@link #MAX_ASKED_ALONE} per {@link #ROUND}.
+     * Returns the hosts that get a liveness probe now, as many as the rate limit allows, and records those probes as
+     * sent. The limit per 625 ms is 3 for hosts that match {@code alone}, and 100 for other hosts.
      */
     List<Advertisement> due(Predicate<P> alone, long now) {
         List<P> due = peers().filter(peer -> dueAt(peer) - now <= 0)

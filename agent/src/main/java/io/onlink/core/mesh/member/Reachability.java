@@ -2,19 +2,19 @@ package io.onlink.core.mesh.member;
 
 /** The result of a liveness probe, which asks a peer's host on the underlay and through the tunnel at once. */
 public enum Reachability {
-    /** The host answered through the tunnel: it is the peer's host, and it forwards. */
+    /** The peer's host answered the liveness probe through the tunnel, so it lives and forwards packets. */
     TUNNEL,
 
     /**
-     * A host answered on the underlay, but not through the tunnel. It may be a firewall, a load balancer or a new owner of
-     * the address.
+     * A machine answered the liveness probe at the peer's node IP, but not through the tunnel. It may be a firewall, a
+     * load balancer or a new owner of the address.
      */
     UNDERLAY,
 
-    /** No answer came in the usual time, although this host heard another node. A final result follows. */
+    /** The answer to the liveness probe is overdue, although this host hears other nodes. A final result follows. */
     LATE,
 
-    /** The peer's host did not answer, although this host heard another node in the meantime. */
+    /** The peer's host seems dead: it did not answer the liveness probe, while this host heard another node. */
     NO_ANSWER,
 
     /** The peer's host did not answer, and no other node was heard either: this host may be isolated. */

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The {@link HostRegister} keeps its records of other hosts in these four state files. Each record component is named
- * after its file.
+ * The four state files of the {@link HostRegister}. They list the hosts of the mesh ({@code nodes}), the former hosts,
+ * the subnets that are kept for hosts without routes ({@code reserved}), and the hosts that seem dead.
  */
 public record RegisterFiles(
         Stored<KnownNode> nodes, Stored<FormerHost> former, Stored<Reserved> reserved, Stored<DeadHost> dead) {

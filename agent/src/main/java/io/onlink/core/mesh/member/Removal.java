@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * The record that {@code onlink remove} has taken a host out of the mesh.
  *
- * @param approval the authority's signature of the {@link #statement} in hexadecimal, or {@link KnownNode#NONE}
+ * @param approval the authority's signature of the text {@code remove NODE} in hexadecimal; "-" if there is none
  */
 public record Removal(KnownNode node, String approval) {
     public Removal {
@@ -14,7 +14,7 @@ public record Removal(KnownNode node, String approval) {
         }
     }
 
-    /** Parses a line that {@link #toString} has written, or throws {@link IllegalArgumentException}. */
+    /** Parses a removal from a line with the node and the signature, or throws {@link IllegalArgumentException}. */
     public static Removal parse(String line) {
         int end = line.lastIndexOf(' ');
         return new Removal(KnownNode.parse(line.substring(0, Math.max(0, end))), line.substring(end + 1));
@@ -38,7 +38,7 @@ public record Removal(KnownNode node, String approval) {
                         || (node.grant() != KnownNode.Granted.NO && other.grant() == KnownNode.Granted.ANY_KEY));
     }
 
-    /** Returns whether both removals apply to the same hosts. */
+    /** Returns whether both removals exclude the same hosts from the mesh. Their signatures may differ. */
     public boolean isSameAs(Removal other) {
         return covers(other.node) && node.key().equals(other.node.key()) && node.grant() == other.node.grant();
     }

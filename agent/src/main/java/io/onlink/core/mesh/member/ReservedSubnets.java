@@ -15,7 +15,7 @@ import java.util.Set;
  * have rebooted and ask for their subnets again. A new host takes such a subnet only if no other subnet is free.
  */
 public record ReservedSubnets(List<Reserved> oldestFirst) {
-    /** A reservation has one subnet, and the name and the last node IP of its host. */
+    /** A subnet that is kept for the return of its last owner, with the name and the last node IP of that host. */
     public record Reserved(NodeName owner, Ipv4 nodeIp, Prefix subnet) {
         /** Parses a line of the file {@code reserved}, or throws {@link IllegalArgumentException}. */
         public static Reserved parse(String line) {

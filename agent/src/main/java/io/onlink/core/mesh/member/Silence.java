@@ -6,13 +6,13 @@ import java.util.Optional;
 public enum Silence implements PeerState.Reason {
     /** No liveness probe has had a result yet, or the last result was inconclusive. */
     ASKED,
-    /** The host answers through the tunnel. */
+    /** The silent peer's host answers liveness probes through the tunnel, so it still forwards packets. */
     REACHABLE,
-    /** A machine answers at the node IP, but not through the tunnel. */
+    /** A machine answers at the silent peer's node IP, but not through the tunnel. The routes stay for the hold. */
     UNDERLAY,
-    /** The host does not answer, but neither does any other host. */
+    /** Neither the silent peer's host nor any other host answers. This host may be cut off, so the routes stay. */
     ISOLATED,
-    /** The host does not answer through a tunnel that has never worked, and there is no other way to ask. */
+    /** The silent peer can be probed only through a tunnel that has never worked. Its routes stay for the hold. */
     UNTRIED;
 
     /**

@@ -15,17 +15,17 @@ public interface Carrier {
     /**
      * What a carrier's packets look like.
      *
-     * @param id names the format in probes, 1 to 255; it never changes
+     * @param id the number that identifies the carrier in probes, 1 to 255; it never changes
      * @param name the name that users see, such as ipip
      * @param overhead the bytes that the carrier adds to each packet, before encryption
      * @param families the address families that it can carry
-     * @param outer its packets between the two node IPs; empty if it has none, so that ESP cannot protect it
+     * @param outer the IP protocol and port of its packets between the node IPs; if empty, ESP cannot protect it
      */
     record Format(int id, String name, int overhead, Set<Family> families, Optional<Outer> outer) {}
 
     Format format();
 
-    /** The way to a peer; empty if this carrier is no candidate for it now. */
+    /** Returns how this carrier would reach the peer; empty if it cannot, or is not needed for that peer now. */
     Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links);
 
     /** Returns whether a probe must pass before this carrier is used, because a peer may not receive its packets. */
@@ -43,7 +43,7 @@ public interface Carrier {
         return "";
     }
 
-    /** Returns whether this carrier is used only while another carrier is blocked. */
+    /** Returns whether this carrier is a reserve, used only while the network blocks a peer's usual carrier. */
     default boolean isFallback() {
         return false;
     }
@@ -53,7 +53,7 @@ public interface Carrier {
         return false;
     }
 
-    /** Returns whether this carrier discards all packets, until a {@link NeighbourProof} allows another way. */
+    /** Returns whether this carrier only discards a peer's traffic, until a trial confirms the peer's address. */
     default boolean isDeadEnd() {
         return false;
     }
@@ -63,22 +63,22 @@ public interface Carrier {
         return Optional.empty();
     }
 
-    /** Returns whether this carrier reaches only peers on the same link as this host. */
+    /** Returns whether this carrier reaches only peers in this host's layer 2 network, with no router between. */
     default boolean needsNeighbour() {
         return false;
     }
 
-    /** Returns the feature bits by which this node advertises the carrier. */
+    /** Returns the flags in this node's advertisement that tell peers that it supports this carrier. */
     default Set<Feature> features() {
         return Set.of();
     }
 
-    /** Returns the link that all peers share on this carrier, if any. It is created even if there is no peer. */
+    /** Returns the network interface that this carrier uses for all peers, if any. It exists even without peers. */
     default Optional<Device> sharedDevice() {
         return Optional.empty();
     }
 
-    /** Returns the guard's rules for this carrier. {@link Carriers} adds those for per-peer and WireGuard links. */
+    /** Returns the packet guard's rules for this carrier, except the usual ones for per-peer and WireGuard links. */
     default List<GuardRule> guardRules(Plan plan) {
         return List.of();
     }

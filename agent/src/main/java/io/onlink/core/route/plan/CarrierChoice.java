@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Chooses the carrier for each peer and family, in one pass.
+ * Chooses the carrier for each peer and address family during one pass.
  *
- * <p>A peer moves to a better carrier when probes pass through it. It moves to a worse one when probes fail through the
- * present one and pass through that one. In all other cases it stays where the installed routes have it.
+ * <p>A peer moves to a better carrier when that carrier's trial passes. It moves to a worse carrier when probes fail
+ * through the present carrier and pass through the worse one. Otherwise it keeps the carrier of its installed routes.
  */
 final class CarrierChoice {
     private final Carriers carriers;
@@ -34,7 +34,7 @@ final class CarrierChoice {
         this.facts = facts;
     }
 
-    /** Returns the hop for each peer and family, chosen among the ways whose links are ready. */
+    /** Chooses the way and the MTU for each peer and address family, among the plan's ways whose links are up. */
     List<Hop> hops(Plan plan, Dump dump, int tunnelMtu) {
         Map<String, Link> links = new HashMap<>();
         dump.links().forEach(link -> links.put(link.name(), link));
@@ -86,8 +86,8 @@ final class CarrierChoice {
     }
 
     /**
-     * Returns the ways that pass shared NAT, which only WireGuard does. Until the pair has exchanged its keys and found
-     * its relay, returns the ways without WireGuard.
+     * Returns the ways to a peer that work through shared NAT: those with WireGuard. If there is none yet, because the
+     * two hosts still lack each other's keys or a relay, returns the ways without WireGuard.
      */
     private static List<Way> throughNat(List<Way> ways, Optional<Route> installed) {
         boolean moved = installed
@@ -112,7 +112,7 @@ final class CarrierChoice {
         return Optional.empty();
     }
 
-    /** Returns the installed route's reduced MTU, corrected for the overhead of {@code way}; 0 if not reduced. */
+    /** Returns the path MTU that the installed route has, adjusted to the overhead of {@code way}; 0 if it has none. */
     private static int inheritedMtu(Route installed, Way way, List<Way> ways) {
         if (installed.mtu() == 0) {
             return 0;
@@ -125,7 +125,7 @@ final class CarrierChoice {
         return installed.mtu() + before - way.carrier().format().overhead();
     }
 
-    /** The ways whose links exist as desired, and only the first for each format. */
+    /** Returns the ways that can carry packets now, because their links are set up; at most one per carrier format. */
     private static List<Way> ready(List<Way> ways, Map<String, Link> links) {
         if (ways.size() == 1 && ways.get(0).device().isEmpty()) {
             return ways;

@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The carriers of this node.
+ * The carriers that this node can use to reach its peers, and its settings for encryption.
  *
- * @param list the best one first. For each family of this node, one of them reaches every peer without a trial
- * @param header options for the tunnel's outer headers; empty to leave them as they are
- * @param encrypts whether this node encrypts with peers that do
- * @param required whether nothing may leave unencrypted
- * @param idle carriers that are off. Their links and ports may be left by another run, and have to be guarded
+ * @param list the enabled carriers, best first. For each address family, one reaches every peer without a trial
+ * @param header TTL, TOS and Don't Fragment of the IPIP tunnel's outer headers; empty to leave them as they are
+ * @param encrypts whether this node encrypts its traffic to peers that also have encryption enabled
+ * @param required whether encryption is required, so that nothing may leave unencrypted
+ * @param idle disabled carriers. An earlier run may have left their links and ports, which the packet guard must cover
  */
 public record Carriers(
         List<Carrier> list, Optional<OuterHeader> header, boolean encrypts, boolean required, List<Carrier> idle) {
@@ -31,13 +31,13 @@ public record Carriers(
     public static final Carriers PLAIN =
             new Carriers(List.of(new SharedIpip()), Optional.empty(), false, false, List.of());
 
-    /** Bytes of the outer IPv4 header, and of ESP's header, IV and ICV with AES-GCM (RFC 4106). */
+    /** The bytes around an ESP packet's ciphertext: IPv4 header, ESP header, and AES-GCM's IV and ICV (RFC 4106). */
     private static final int AROUND_CIPHERTEXT = 20 + 8 + 8 + 16;
 
-    /** Pad length and next header (RFC 4303 section 2). */
+    /** The bytes that ESP appends to the payload for the fields Pad Length and Next Header (RFC 4303 section 2). */
     private static final int ESP_TRAILER = 2;
 
-    /** The ways to a peer for one family, the best one first. */
+    /** Returns the ways that the enabled carriers offer to a peer for one address family, the best one first. */
     List<Way> ways(Peer peer, Family family, PathFacts facts, PeerLinks links) {
         boolean esp = required || (encrypts && peer.features().contains(Feature.ENCRYPT));
         List<Way> ways = new ArrayList<>(1);
@@ -55,7 +55,7 @@ public record Carriers(
         return ways;
     }
 
-    /** Returns the outer packets that a firewall must accept for IPv4 traffic with a peer of the same settings. */
+    /** Returns the protocols and ports that a firewall must allow for IPv4 traffic to a peer with the same settings. */
     public List<Outer> outers() {
         Stream<Outer> best = list.stream()
                 .filter(carrier ->
@@ -101,19 +101,19 @@ public record Carriers(
         return new GuardRule.WholeProbes(nodeIps, mixedLinks);
     }
 
-    /** Returns the feature bits by which this node advertises its carriers. */
+    /** Returns the flags in this node's advertisement that tell peers which carriers it supports. */
     public Set<Feature> features() {
         return list.stream().flatMap(carrier -> carrier.features().stream()).collect(Collectors.toSet());
     }
 
-    /** Returns the node IPs that may be on this host's link; none if no carrier {@link Carrier#needsNeighbour}. */
+    /** Returns the peers' node IPs, to check which are reached without a router; empty if no carrier needs that. */
     public List<Ipv4> neighbourCandidates(PeerView view) {
         return list.stream().anyMatch(Carrier::needsNeighbour)
                 ? view.routed().stream().map(Peer::nodeIp).toList()
                 : List.of();
     }
 
-    /** The largest packet in bytes that every carrier in normal use takes, given the tunnel's MTU. */
+    /** Returns the MTU in bytes that fits every carrier but the fallbacks, given the IPIP tunnel's MTU. */
     public int smallestMtu(int tunnelMtu) {
         return list.stream()
                 // With encryption, WireGuard counts too: its MTU is only a few bytes lower, and all paths may use it.
@@ -125,7 +125,7 @@ public record Carriers(
                 .orElse(tunnelMtu);
     }
 
-    /** The largest packet in bytes that a carrier takes, given the tunnel's MTU. */
+    /** Returns the largest inner packet in bytes that a carrier takes where plain IPIP takes {@code tunnelMtu}. */
     static int mtu(Carrier carrier, int tunnelMtu, boolean encrypted) {
         // The ciphertext is padded to a multiple of four bytes.
         int payload = encrypted ? (tunnelMtu + LinkPlan.OVERHEAD - AROUND_CIPHERTEXT) / 4 * 4 - ESP_TRAILER : tunnelMtu;

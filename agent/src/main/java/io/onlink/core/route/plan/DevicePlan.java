@@ -24,36 +24,39 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes the changes that create and delete the links and UDP ports of carriers. */
 public final class DevicePlan {
-    /** How long an unused link stays. The peer may still send through it. */
+    /** How long a carrier's link stays after no route needs it, because the peer may still send through it. */
     static final Duration LINGER = Duration.ofSeconds(10);
 
     /**
-     * How long a peer's unused link from the previous run stays. A starting agent needs longer than {@link #LINGER} to
-     * notice that the peer's agent has stopped.
+     * How long after the agent's start an unused link to a peer stays, if the previous run has created it. The agent
+     * needs this time to notice whether the peer's agent has stopped, in which case the peer still needs the link.
      */
     static final Duration START_LINGER = Duration.ofSeconds(30);
 
-    /** How long an unused UDP port stays open. Unlike a link, a port does not change where other packets arrive. */
+    /** How long a carrier's UDP port stays open after its last link is gone. Unlike a link, it diverts no packets. */
     static final Duration PORT_LINGER = Duration.ofMinutes(6);
 
-    /** When each planned deletion is due, in nanoseconds. */
+    /** When each delayed deletion of an unused link, UDP port or WireGuard peer is due, in monotonic nanoseconds. */
     private Map<Change, Long> deadlines = Map.of();
 
     private OptionalLong dueAt = OptionalLong.empty();
 
-    /** When {@link #START_LINGER} ends for each unwanted link that the first pass found. Null before that pass. */
+    /**
+     * Maps the name of each link that the previous run has left and no way needs to the time, in nanoseconds, until
+     * which it stays because its peer may still send through it. Null before the first pass.
+     */
     private @Nullable Map<String, Long> inherited;
 
-    /** The node IPs whose links the next call of {@link #delete} does not keep. */
+    /** The node IPs of hosts that are no longer trusted. The next pass deletes the links to them without delay. */
     private final Set<Ipv4> expelled = new HashSet<>();
 
     /**
-     * The names of the links through which peers may still send.
+     * The names of the carriers' links that lead to current peers, which may still send through them.
      *
      * @param withoutAgent the links of peers whose agent is silent, and which therefore cannot change their carrier
      */
     public record PeerUse(Set<String> all, Set<String> withoutAgent) {
-        /** Finds these peers' links. If encryption is required, sit links are omitted: they ignore IPsec policies. */
+        /** Finds the links to the peers. With required encryption, it omits sit links, which ignore IPsec policies. */
         public static PeerUse of(Dump dump, List<Peer> peers, PathFacts facts, Carriers carriers) {
             Map<Ipv4, List<String>> links = dump.devices().stream()
                     .filter(device -> !(carriers.required() && device.kind().equals("sit")))
@@ -71,7 +74,7 @@ public final class DevicePlan {
         }
     }
 
-    /** Returns the next changes that create and configure the wanted links, and open their UDP ports. */
+    /** Returns the changes that set up the wanted links and UDP ports. A second call configures a new link. */
     public static List<Change> create(Dump dump, Map<Device, Carrier> wanted, TunnelSettings settings, int tunnelMtu) {
         List<Change> changes = new ArrayList<>();
         ports(wanted.keySet()).stream()
@@ -113,15 +116,16 @@ public final class DevicePlan {
         return changes;
     }
 
-    /** Makes the links to this node IP skip {@link #LINGER}, because the host's IPsec keys last as long as they do. */
+    /** Has the links to a distrusted host deleted without delay, because its IPsec keys last as long as those links. */
     public void expelled(Ipv4 nodeIp) {
         expelled.add(nodeIp);
     }
 
     /**
-     * The changes that delete unused links after {@link #LINGER}, or at once if a wanted link needs their endpoints.
+     * Returns the deletions of unused links, UDP ports and WireGuard peers that are due at {@code now} (nanoseconds). A
+     * link is due after ten seconds without use, or at once if a wanted link needs its local and remote address.
      *
-     * @param remaining our routes that stay although no peer wants them; they keep their links
+     * @param remaining Onlink's routes that stay although no peer needs them; they keep their links
      * @param peers deletions of WireGuard peers, which wait as long as those of links
      */
     public List<Change> delete(
@@ -172,7 +176,7 @@ public final class DevicePlan {
         return due;
     }
 
-    /** Returns when {@link #delete} must be called again, in monotonic nanoseconds; empty if nothing is pending. */
+    /** Returns when the next pass is due for delayed changes of links, ports or WireGuard peers, in nanoseconds. */
     public OptionalLong dueAt() {
         return dueAt;
     }
@@ -183,7 +187,7 @@ public final class DevicePlan {
         return names;
     }
 
-    /** The changes that delete the links and ports of all carriers. */
+    /** Returns the changes that delete the links and close the UDP ports of all carriers. The IPIP tunnel stays. */
     public static List<Change> deleteAll(Dump dump) {
         List<Change> changes = new ArrayList<>();
         dump.devices().forEach(device -> changes.add(new Change.DeleteLink(device.name())));

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How packets of one family go to one peer.
+ * How packets of one address family go to one peer, as a pass has chosen it.
  *
  * @param peer the peer with its subnets of that family, and the MTU of their routes
  * @param way the way in use
- * @param ways all candidates, the best one first
+ * @param ways all usable ways to the peer, the best one first
  * @param encrypted whether ESP protects the packets
- * @param maxMtu the largest packet in bytes that the way takes if the underlay passes full packets
+ * @param maxMtu the largest inner packet in bytes that the way takes, unless probes find a lower path MTU
  */
 public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int maxMtu) {
-    /** Marks large probes: ECT(1) of RFC 3168. Carriers copy it to the outer header, and little else uses it. */
+    /** The ECN value that marks MTU probes: ECT(1) of RFC 3168. It is rare, and tunnels copy it to outer headers. */
     public static final int PROBE_ECN = 1;
 
     public Family family() {
@@ -24,15 +24,15 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
     }
 
     /**
-     * Whether routers may fragment the outer packets: WireGuard never forbids that, and IPv6 has no flag that a tunnel could copy. Large
-     * probes then have {@link #PROBE_ECN}, by which the peer's packet guard recognizes and drops their fragments. This host cannot set Don't
-     * Fragment instead, because newer kernels do not let nftables write that flag.
+     * Returns whether routers may fragment the outer packets: WireGuard never forbids that, and IPv6 has no flag that a
+     * tunnel could copy. MTU probes then get an ECN mark, by which the peer's packet guard drops their fragments. This
+     * host cannot set Don't Fragment instead, because newer kernels do not let nftables write that flag.
      */
     public boolean mayFragment() {
         return way.wireGuard().isPresent() || family() == Family.IPV6;
     }
 
-    /** The largest packet in bytes that the way takes if the path has Ethernet's MTU of 1500 bytes, as most paths do. */
+    /** Returns the largest inner packet in bytes that the way in use takes if the underlay has an MTU of 1500. */
     public int ethernetMtu() {
         return Carriers.mtu(way.carrier(), 1500 - LinkPlan.OVERHEAD, encrypted);
     }
@@ -45,7 +45,7 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return ways.size() > 1 || way.wireGuard().isPresent();
     }
 
-    /** The best way that needs no trial. */
+    /** Returns the best way to the peer that may be used without a trial, or the first way if all need a trial. */
     public Way base() {
         return ways.stream()
                 .filter(one -> !one.carrier().needsTrial())
@@ -53,7 +53,7 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
                 .orElse(ways.get(0));
     }
 
-    /** Returns the ways that rank above {@link #base}. Traffic moves to one of them once its trial passes. */
+    /** Returns the ways that are better than the best way without a trial. Traffic moves to one if its trial passes. */
     public List<Way> preferred() {
         return ways.size() == 1 ? List.of() : ways.subList(0, ways.indexOf(base()));
     }
@@ -63,7 +63,7 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return way.text() + (encrypted ? "+esp" : "");
     }
 
-    /** Returns a text for users that names the packets that the underlay must allow for this hop. */
+    /** Names for users the packets that the underlay must allow to reach the peer, usually by protocol and port. */
     public String needs() {
         Carrier carrier = (way.carrier().isDeadEnd() ? base() : way).carrier();
         Optional<Outer> outer =

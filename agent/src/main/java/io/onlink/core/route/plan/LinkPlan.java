@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Computes the changes that configure this host's tunnel and bridge. It removes only addresses that are marked as added
- * by an agent.
+ * Computes the changes that configure this host's IPIP tunnel, and the bridge for its workloads. The changes remove
+ * only addresses that an agent has added.
  */
 public final class LinkPlan {
     /** Bytes that IPIP adds to each packet: an IPv4 header without options (RFC 2003 section 3.1). */
@@ -34,7 +34,7 @@ public final class LinkPlan {
 
     private LinkPlan() {}
 
-    /** Why an existing link cannot be the tunnel or the bridge, and what to do; empty if there is no such problem. */
+    /** Returns an error message if a link with the tunnel's or the bridge's name exists, but is of an unusable kind. */
     public static Optional<String> unusable(Dump dump, TunnelSettings want) {
         Optional<String> tunnel = dump.link(want.tunnel()).flatMap(LinkPlan::unusableTunnel);
         Optional<String> bridge = dump.link(want.bridge())
@@ -57,7 +57,7 @@ public final class LinkPlan {
         return Optional.empty();
     }
 
-    /** Returns the tunnel if it is bound to another address than the node IP, and so must be created again. */
+    /** Returns the IPIP tunnel if it is bound to another address than the node IP, and so must be created again. */
     public static Optional<Link> stale(Dump dump, TunnelSettings want) {
         return dump.link(want.tunnel())
                 .filter(link -> link.kind().equals("ipip")
@@ -66,8 +66,8 @@ public final class LinkPlan {
     }
 
     /**
-     * Another ipip link with the node IP as its local address, such as the tunnel of an earlier setting. The kernel
-     * delivers the peers' packets to it, because it prefers a link with a local address.
+     * Returns an ipip link, other than Onlink's tunnel, that would take the peers' packets. The kernel prefers such a
+     * link because its local address is the node IP. An earlier value of the setting {@code tunnel} may have left it.
      */
     public static Optional<Link> conflicting(Dump dump, TunnelSettings want) {
         return dump.links().stream()
@@ -78,8 +78,8 @@ public final class LinkPlan {
     }
 
     /**
-     * Whether the tunnel must still be created with the node IP as its local address. The kernel refuses that while
-     * there is a {@link #conflicting} link.
+     * Returns whether the IPIP tunnel must still be created with the node IP as its local address. The kernel refuses
+     * that while another ipip link has that local address and no remote address.
      */
     public static boolean needsNodeIp(Dump dump, TunnelSettings want) {
         return !want.tunnel().equals(Link.FALLBACK)
@@ -131,14 +131,14 @@ public final class LinkPlan {
                         .noneMatch(network -> network.contains(gateway.ip()));
     }
 
-    /** Returns the changes that make the host and these links forward IPv4. The host's sysctl also sets all links. */
+    /** Returns the changes that enable IPv4 forwarding: for the whole host if it is off there, else for these links. */
     public static List<Change> forwarding(Dump dump, String... links) {
         Stream<String> off =
                 dump.forwarding() ? Stream.of(links).filter(dump.notForwarding()::contains) : Stream.of("");
         return off.<Change>map(Change.EnableForwarding::new).toList();
     }
 
-    /** The tunnel's MTU in bytes; 0 to leave it unchanged, because the underlay does not exist. */
+    /** Returns the IPIP tunnel's MTU in bytes: the setting, or the underlay's MTU minus 20; 0 to leave it as it is. */
     static int mtu(Dump dump, TunnelSettings want) {
         if (want.mtu() != 0) {
             return want.mtu();
@@ -149,8 +149,8 @@ public final class LinkPlan {
     }
 
     /**
-     * The MTU for outer packets. With dynamic routing the node IP is often on a loopback or dummy link, and packets may
-     * leave through any other link. Then the smallest MTU of these counts.
+     * Returns the MTU in bytes for outer packets, usually that of the link with the node IP. With dynamic routing that
+     * is often a loopback or dummy link. Then the smallest MTU of the links through which packets may leave counts.
      */
     private static int underlayMtu(Dump dump, TunnelSettings want, Link underlay) {
         if (!underlay.isHostOnly()) {
@@ -166,7 +166,7 @@ public final class LinkPlan {
                 .orElse(underlay.mtu());
     }
 
-    /** The link that has the node IP, other than the tunnel. */
+    /** Returns the link that has this host's node IP. The IPIP tunnel does not count, even if it has that address. */
     public static Optional<Link> underlay(Dump dump, TunnelSettings want) {
         return dump.links().stream()
                 .filter(link -> !link.name().equals(want.tunnel()))
@@ -221,7 +221,7 @@ public final class LinkPlan {
         }
     }
 
-    /** Other links that receive IPIP packets. The packet guard cannot distinguish their packets from the tunnel's. */
+    /** Returns the names of links that accept IPIP packets, except {@code tunnel} and those of Onlink's carriers. */
     public static List<String> otherTunnels(Dump dump, String tunnel) {
         return dump.links().stream()
                 .filter(link -> link.takesIpip() && link.tunnel().device().isEmpty())

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents unencrypted packets from going to a stranger that has the private address of a neighbouring peer. A host
- * behind shared NAT may move to another LAN, and many LANs use the same addresses.
+ * Prevents unencrypted packets from going to a stranger that has the private address of a neighbour, which is a peer in
+ * this host's private network. A host behind shared NAT may move to another LAN, and many LANs use the same addresses.
  *
  * <p>A neighbour gets such packets only after a trial has passed. The installed route records that proof, so the proof
  * lasts while either agent is stopped. It ends when the neighbour's address changes, or when this host loses its link
@@ -22,7 +22,7 @@ final class NeighbourProof {
     private final Dump dump;
     private final boolean attached;
 
-    /** The installed routes by tunnel address, the only address of an absent host with a route. Null until needed. */
+    /** The installed routes by the peer's tunnel address, to which even an absent host has a route. Null until used. */
     private @Nullable Map<Ip, Route> routes;
 
     NeighbourProof(Dump dump, TunnelSettings settings) {
@@ -32,12 +32,16 @@ final class NeighbourProof {
                 .isPresent();
     }
 
-    /** Whether this host has its node IP on a link that works. */
+    /** Returns whether this host's node IP is on a link that is up and has a signal (no {@code NO-CARRIER}). */
     boolean isAttached() {
         return attached;
     }
 
-    /** Returns the ways without the final dead end if another way is proven, or uses the dead end's link. */
+    /**
+     * Returns the ways to a peer, without the last one if that way only discards packets and is not needed. It is not
+     * needed if an installed route shows that a trial has confirmed the peer's address, or if another way uses its
+     * link.
+     */
     List<Way> needed(Peer peer, List<Way> ways) {
         Way last = ways.isEmpty() ? null : ways.get(ways.size() - 1);
         if (last == null || !last.carrier().isDeadEnd()) {
@@ -49,7 +53,10 @@ final class NeighbourProof {
         return spare ? List.copyOf(others) : ways;
     }
 
-    /** Returns the ways that use WireGuard or are proven. If a refused link or absent host leaves none, returns all. */
+    /**
+     * Returns the ways that cannot send plain text to a stranger at the peer's address: they use WireGuard, have an
+     * installed route, or pass their trial. If none is left, as for an absent host or a refused link, returns all ways.
+     */
     List<Way> allowed(Peer peer, List<Way> ways, Predicate<Way> passes) {
         List<Way> safe = ways.stream()
                 .filter(way -> !isPlain(way) || holds(peer, way) || (attached && passes.test(way)))
@@ -57,7 +64,7 @@ final class NeighbourProof {
         return safe.isEmpty() ? ways : safe;
     }
 
-    /** Returns whether the way needs a proof. ESP does too: its policies name a node IP that a moved host loses. */
+    /** Returns whether the way lacks WireGuard and so may leak plain text. ESP's policies fail when a host moves. */
     private static boolean isPlain(Way way) {
         return way.carrier().wireGuard().isEmpty();
     }

@@ -7,7 +7,7 @@ import io.onlink.core.mesh.Peer;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What is known about the paths to peers at one moment. The default methods answer as if nothing were known. */
+/** What gossip, probes and IPsec know about the paths to peers, for choosing carriers. The defaults know nothing. */
 public interface PathFacts extends ProbeResults {
     PathFacts NONE = new PathFacts() {};
 
@@ -16,37 +16,37 @@ public interface PathFacts extends ProbeResults {
         return OptionalInt.of(peer.mtu());
     }
 
-    /** Whether gossip hears the peer's agent. Without the agent, trials fail although traffic passes. */
+    /** Returns whether gossip hears the peer's agent. Without that agent, trials fail although traffic passes. */
     default boolean hearsAgent(NodeName peer) {
         return false;
     }
 
-    /** Whether the peer has routes, and gossip is known not to hear its agent. */
+    /** Returns whether the peer is known to be silent: it has routes, but gossip does not hear its agent. */
     default boolean missesAgent(NodeName peer) {
         return false;
     }
 
-    /** Whether a fallback is to be tried now: gossip hears the peer, but the carrier in use drops packets. */
+    /** Returns whether IPIP in UDP is to be tried now, because gossip hears the peer but its carrier drops packets. */
     default boolean blocked(NodeName peer, Family family) {
         return false;
     }
 
-    /** Whether packets to this node IP are encrypted, or are about to be. */
+    /** Returns whether ESP encrypts the packets to this node IP, or is about to. */
     default boolean encrypted(Ipv4 nodeIp) {
         return false;
     }
 
-    /** Whether one of the two hosts requires encryption, and they do not have keys that work. */
+    /** Returns whether this host or the peer requires encryption, but the two have no working IPsec keys. */
     default boolean lacksKeys(Peer peer, Ipv4 endpoint) {
         return false;
     }
 
-    /** Whether this node wants to encrypt with the peer, and ESP cannot do it. */
+    /** Returns whether IPsec cannot encrypt the traffic to the peer now, so that WireGuard is needed in its place. */
     default boolean lacksEsp(Peer peer) {
         return false;
     }
 
-    /** What this node has agreed with a peer. Empty if they have not talked in this run: what is installed then stays. */
+    /** Returns what was agreed with the peer about WireGuard and a relay in this run. If empty, installed ways stay. */
     default Optional<Fallback> fallback(NodeName peer) {
         return Optional.empty();
     }

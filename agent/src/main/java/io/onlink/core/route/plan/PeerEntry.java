@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A peer in the {@link PeerIndex}.
+ * One peer after a pass: how packets reach it, and which run is its agent.
  *
- * @param hops one for each family that both hosts have, IPv4 first; not empty
+ * @param hops one for each address family that both hosts have, IPv4 first; not empty
  * @param agent the advertisement of its running agent; empty while gossip does not hear that agent
  */
 public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
-    /** The peer with the subnets of its first family. */
+    /** Returns the peer with only its IPv4 subnets, or with its IPv6 subnets if the two hosts share no IPv4. */
     public Peer peer() {
         return hops.get(0).peer();
     }
@@ -30,7 +30,7 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
         return peer().features().contains(feature);
     }
 
-    /** Returns whether the way in use, for any address family, matches the predicate. */
+    /** Returns whether the way in use to the peer matches the predicate, for at least one address family. */
     public boolean uses(Predicate<Way> way) {
         for (Hop hop : hops) {
             if (way.test(hop.way())) {
@@ -40,7 +40,7 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
         return false;
     }
 
-    /** Whether the plan has a WireGuard way to the peer, in use or not. */
+    /** Returns whether one of the usable ways to the peer goes through WireGuard, whether it is in use or not. */
     public boolean hasWireGuardWay() {
         for (Hop hop : hops) {
             for (Way way : hop.ways()) {
@@ -52,7 +52,7 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
         return false;
     }
 
-    /** Returns whether probes reach the peer's IPv4 tunnel address without a relay; {@code FAILS} if it has none. */
+    /** Returns whether IPv4 probes reach the peer without a relay; {@code FAILS} if it needs one or has no IPv4 hop. */
     public Trial direct(ProbeResults facts) {
         Hop first = hops.get(0);
         return first.family() != Family.IPV4
@@ -62,7 +62,7 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
                 : facts.inUse(name(), Family.IPV4);
     }
 
-    /** Whether this is the tunnel address of one of the peer's subnets. */
+    /** Returns whether {@code address} is the peer's tunnel address in one of its subnets. */
     public boolean hasTunnelAddress(Ip address) {
         return hops.stream()
                 .flatMap(hop -> hop.peer().subnets().stream())

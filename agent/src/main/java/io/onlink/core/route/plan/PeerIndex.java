@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says who the peers are after a pass, and which run is the agent of each peer. Probes, IPsec and fallbacks look their peers up here.
- * Immutable.
+ * Finds a peer's hops and agent by the peer's name, boot id or tunnel address. It is an immutable snapshot after a
+ * pass, which probes, IPsec and the search for relays use.
  */
 public final class PeerIndex {
     public static final PeerIndex NONE = new PeerIndex(List.of(), List.of());
@@ -31,9 +31,9 @@ public final class PeerIndex {
     private record Host(NodeName name, Ipv4 nodeIp) {}
 
     /**
-     * Builds the index.
+     * Indexes the peers that have hops by name, by tunnel address, and by the boot id of their agent.
      *
-     * @param hops how packets go to each peer and family, IPv4 first
+     * @param hops how packets go to each peer, for each address family, IPv4 first
      * @param alive all runs that gossip hears, including runs whose claim gets no route
      */
     public PeerIndex(List<Hop> hops, List<Advertisement> alive) {
@@ -55,20 +55,21 @@ public final class PeerIndex {
         }
     }
 
-    /** Returns the index for the hops and runs of a later pass, or this index if they are unchanged. */
+    /** Returns an index of the peers with these hops and running agents; this same object if neither has changed. */
     public PeerIndex updated(List<Hop> newHops, List<Advertisement> newAlive) {
         return alive.equals(newAlive) && hops.equals(newHops) ? this : new PeerIndex(newHops, newAlive);
     }
 
     /**
-     * The agent of a peer is the newest run with the peer's name at the peer's node IP. Gossip also hears older runs for a while after a
-     * restart, and other hosts that use the same name. The peer need not have a hop yet, because IPsec prepares a peer before its routes.
+     * Returns the advertisement of the peer's agent: the newest run that gossip hears with the peer's name and node IP.
+     * Gossip may also hear older runs, and other hosts of that name. The peer need not have a hop yet, because IPsec
+     * prepares a peer before its routes.
      */
     public Optional<Advertisement> agentOf(Peer peer) {
         return Optional.ofNullable(agents.get(new Host(peer.name(), peer.nodeIp())));
     }
 
-    /** Returns all peers, in the order of their hops. */
+    /** Returns all peers to which the pass has chosen a way, each peer once, in the order of the hops. */
     public Collection<PeerEntry> all() {
         return Collections.unmodifiableCollection(byName.values());
     }
@@ -87,7 +88,7 @@ public final class PeerIndex {
         return Optional.ofNullable(byTunnel.get(address));
     }
 
-    /** Returns whether the peer's first hop, which is that of IPv4 if it has one, goes through a relay. */
+    /** Returns whether traffic to the peer goes through a relay. Only IPv4 counts, unless the peer has no IPv4 hop. */
     public boolean isRelayed(NodeName name) {
         return named(name).filter(peer -> peer.hops().get(0).way().isRelayed()).isPresent();
     }
