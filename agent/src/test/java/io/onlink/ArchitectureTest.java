@@ -172,9 +172,12 @@ class ArchitectureTest {
                         .map(ArchitectureTest::fileOf)
                         .distinct())
                 .containsExactlyInAnyOrder("CdsWarmup", "Extension", "Main");
- assertThat(MAIN.stream().filter(EXTENSION).flatMap(type -> type.getAccessesFromSelf().stream())
-   .filter(access -> COMMAND_CODE.test(access.getTargetOwner())).map(access -> access.getOrigin().getName()))
-   .containsOnly("commands", "lookUp");
+        assertThat(MAIN.stream()
+                        .filter(EXTENSION)
+                        .flatMap(type -> type.getAccessesFromSelf().stream())
+                        .filter(access -> COMMAND_CODE.test(access.getTargetOwner()))
+                        .map(access -> access.getOrigin().getName()))
+                .containsOnly("commands", "lookUp");
     }
 
     /** A reader of the tour must need no knowledge of a feature. */
@@ -521,7 +524,8 @@ class ArchitectureTest {
                         "Ufw")
                 .doesNotContainAnyElementsOf(
                         users(target -> target.getFullName().startsWith("io.onlink.command.client.")
-                                        || CLIENTS.contains(fileOf(target.getOwner())) || fileOf(target.getOwner()).matches("KeyJob|ServiceFacts"))
+                                        || CLIENTS.contains(fileOf(target.getOwner()))
+                                        || fileOf(target.getOwner()).matches("KeyJob|ServiceFacts"))
                                 .toList());
         assertThat(users(target -> target.getFullName().matches("java\\.lang\\.(ProcessBuilder\\.|Runtime\\.exec).*")))
                 .containsExactly("Programs");

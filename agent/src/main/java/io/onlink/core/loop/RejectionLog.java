@@ -35,6 +35,7 @@ final class RejectionLog {
 
         /** Why the member's claim was refused in the last pass, logged or not; empty if the claim was accepted. */
         String previous = "";
+
         long loggedAt;
         boolean everLogged;
         int changesNotLogged;

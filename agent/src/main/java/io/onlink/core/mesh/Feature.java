@@ -51,15 +51,9 @@ public enum Feature {
     AWAITS_ACKNOWLEDGEMENTS(19),
     /** When a peer reports that its probes to the node get no reply, the node probes that peer at once. */
     CHECKS_BACK(20),
-    /**
-     * The node is behind a NAT that lets no connection in, and advertises a {@link Placeholder}. A peer that has a long
-     * frame for the node can ask it to open a TCP connection ({@code CALL_BACK}, frame type 19).
-     */
+    /** The node is behind shared NAT, advertises a placeholder, and opens a connection on request (frame type 19). */
     BEHIND_SHARED_NAT(21),
-    /**
-     * The node answers hosts behind shared NAT at the source address of their packets. It also passes on {@code
-     * SUBNET_ACK} and {@code UNANSWERED} (frame types 17 and 18) for those hosts.
-     */
+    /** The node answers hosts behind shared NAT at their source, and passes on frame types 17 and 18 for them. */
     KNOWS_SHARED_NAT(22),
     /** A name server at the node's IPv4 tunnel address answers for the node's workloads. */
     DNS(23),

@@ -1,6 +1,8 @@
 package io.onlink.feature.carrier;
 
 import io.onlink.base.error.ExitException;
+import io.onlink.core.gossip.GossipDriver;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.extension.AgentParts;
 import io.onlink.extension.Extension;
@@ -22,15 +24,17 @@ public final class CarrierFeature implements Extension {
                         guarded,
                         host.nodeKey().wireGuard(),
                         host.linux().neighbours()));
-        
+
         if (setup.waitsForUdp(guarded)) {
             agent.add(new UdpModule(LinuxKernel::hasUdpPortsNow, agent.restart()));
         }
     }
 
-/** The status lists these notes after those of the encryption and the relay. */
- @Override
- public void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {
-   agent.subsystems().find(Carriers.class).ifPresent(carriers -> agent.add(new CarrierReport(carriers, System::nanoTime, agent.history())));
- }
+    /** The status lists these notes after those of the encryption and the relay. */
+    @Override
+    public void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {
+        agent.subsystems()
+                .find(Carriers.class)
+                .ifPresent(carriers -> agent.add(new CarrierReport(carriers, System::nanoTime, agent.history())));
+    }
 }
