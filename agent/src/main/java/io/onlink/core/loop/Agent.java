@@ -123,7 +123,7 @@ public final class Agent {
         }
     }
 
-    /** Withdraws offers, such as LANs, from this host's advertisement when the whole host shuts down. */
+    /** Withdraws offers from this host's advertisement when the whole host shuts down. */
     public interface LastWord {
         /**
          * Returns what this host still advertises of {@code offered} as it shuts down. {@code view} has its peers, and
