@@ -30,12 +30,11 @@ import org.jspecify.annotations.Nullable;
  * Sends liveness probes to the hosts of silent peers, on the underlay and through the tunnel at once. It runs on the
  * gossip thread. One probe of one host is a {@link Question}.
  *
- * <p>A question begins as soon as gossip suspects a peer, so the result is ready when gossip declares the peer dead.
- * Each result is used only once, because earlier silence means nothing after a network fault has ended.
+ * <p>A probe begins as soon as gossip suspects a peer, so the result is ready when gossip declares the peer dead. Each
+ * result is used only once, because earlier silence means nothing after a network fault has ended.
  *
- * <p>A question counts only the time in which this process has run. Its clock advances in steps, and each step
- * schedules the next one. So a starved agent sends all its packets, and reads the answers, before it concludes
- * anything.
+ * <p>A probe measures its timeout by counting timer ticks, and each tick schedules the next one. So an agent that lacks
+ * CPU still sends all its packets, and reads the answers, before it concludes that a host does not answer.
  */
 public final class SignOfLife implements Suspects {
 
@@ -47,10 +46,10 @@ public final class SignOfLife implements Suspects {
     /** The answer times of at most this many hosts that were slow in a liveness probe are kept, the newest ones. */
     static final int MAX_SLOW = 1024;
 
-    /** A liveness probe of a suspect that got no answer stays valid this long, in case gossip declares it dead. */
+    /** The result "no answer" for a suspect is kept this long, for use if gossip declares the suspect dead. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A gap this long between a liveness probe's timer ticks means the process was paused. The probe then fails. */
+    /** A longer gap between a probe's timer ticks means this process was paused. The probe then proves nothing. */
     private static final long FROZEN_NANOS = TimeUnit.MILLISECONDS.toNanos(MOST_MILLIS);
 
     /** At most this many liveness probes are started in advance, for peers that gossip only suspects so far. */
@@ -76,7 +75,7 @@ public final class SignOfLife implements Suspects {
      * Starts a liveness probe of the peer's host, or reuses one that has already begun. Any thread may call this.
      *
      * @param result gets the result on the gossip thread, and replaces the callback of an earlier call for this host.
-     *     It may get {@link Reachability#LATE} before the final result
+     *     If the answer is overdue, it may get {@link Reachability#LATE} before the final result
      */
     public void ask(Advertisement advert, Consumer<Reachability> result) {
         io.execute(() -> {
@@ -102,16 +101,22 @@ public final class SignOfLife implements Suspects {
         private final CompletableFuture<GossipIo.Answer> other;
         private final List<CompletableFuture<Boolean>> tunnel = new ArrayList<>(1);
 
-        /** Whether the peer is relayed or has a placeholder. An answer on the underlay then proves nothing. */
+        /**
+         * Whether the peer is relayed or has a placeholder. Its traffic does not go straight to its node IP then, so an
+         * answer from that address does not count.
+         */
         private final boolean relayed;
 
-        /** Gets the liveness probe's result. It is null while the peer is only a suspect and nobody has asked. */
+        /** Gets the probe's result. Null for a suspect's probe until {@link SignOfLife#ask} requests that result. */
         private @Nullable Consumer<Reachability> listener;
 
         @Nullable
         Reachability result;
 
-        /** Whether a member has appeared since this liveness probe began. A new request then starts a fresh probe. */
+        /**
+         * Whether gossip has added a member since this probe began, so that a network fault may have ended. {@link
+         * SignOfLife#ask} then starts a new probe instead of reusing this one.
+         */
         boolean outdated;
 
         long steppedAt = began;
@@ -155,8 +160,8 @@ public final class SignOfLife implements Suspects {
         }
 
         /**
-         * Also probes the member heard last, other than the peer, to learn whether this host is isolated. Listening is
-         * not enough, because the members of a busy mesh may be silent for seconds.
+         * Probes a second host, the one that gossip has heard most recently, to learn whether this host is isolated.
+         * Waiting for gossip would not show that, because the members of a busy mesh may be silent for seconds.
          */
         private CompletableFuture<GossipIo.Answer> askAnother() {
             CompletableFuture<GossipIo.Answer> answer = hearing.latestBesides(place)
@@ -305,7 +310,7 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** Drops the liveness probes of suspects that are stale, failed or answered. An old answer proves nothing. */
+    /** Drops each probe begun for a suspect, unless it still runs or has just ended with "no answer". */
     private void tidy() {
         early.values().removeIf(question -> {
             Reachability result = question.result;
@@ -327,7 +332,7 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** Discards the silence that liveness probes have seen so far, as a new member may mean a fault has ended. */
+    /** Prevents the reuse of all liveness probes begun so far. A new member may mean a network fault has ended. */
     @Override
     public void memberAppeared() {
         early.values().forEach(Question::cancel);

@@ -75,8 +75,9 @@ final class Admission {
 
     /**
      * Validates the advertisements in gossip's latest list of members, and puts the valid ones into the member table.
-     * Returns whether the accepted or refused members differ from those of the previous call. Also returns true if
-     * {@code batch} has a new member list, or a peer's answer to a challenge that tests for impersonation.
+     *
+     * @return whether anything about the members may have changed. That is always so if {@code batch} has a new member
+     *     list, or an agent's confirmation that an advertisement is its own
      */
     boolean judge(EventQueue.Batch batch, long now) {
         unchecked = batch.gossip() != null ? batch.gossip() : unchecked;

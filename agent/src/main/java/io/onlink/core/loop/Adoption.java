@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps the routes that the previous run has left in the kernel from being deleted too early. A new run does not know
- * all members yet, and even its first complete list of members can lack some. So until the time {@code hold} after that
- * list, the run deletes only routes whose claim it has seen itself.
+ * all members yet, and even its first complete list of members can lack some. So the routes are kept for the time
+ * {@code hold} after that list. A route is exempt once this run has seen a peer claim its destination.
  *
  * <p>Only the loop's thread uses this class. Times are nanoseconds of a monotonic clock.
  */
@@ -31,7 +31,7 @@ final class Adoption {
 
     private boolean active = true;
 
-    /** The number of hosts to which the previous run's routes lead, counting only routes not yet claimed again. */
+    /** The number of hosts to which routes of the previous run are still kept. */
     private int hosts;
 
     boolean isActive() {
@@ -58,11 +58,11 @@ final class Adoption {
     }
 
     /**
-     * Lets passes delete the previous run's routes if the time to keep them is up. Returns whether this call did so.
+     * Stops keeping the previous run's routes if their deadline has passed. Returns whether this call did so.
      *
-     * @param keyDeleted whether a mesh key was deleted. That shortens the time, because a kept route may lead to a host
-     *     that has only the deleted key
-     * @param mayEnd gets the number of hosts that would lose their routes. If it returns false, it is asked again later
+     * @param keyDeleted whether a mesh key was deleted. That moves the deadline closer, because a kept route may lead
+     *     to a host that has only the deleted key
+     * @param mayEnd decides by the number of hosts that would lose their routes. False postpones the deadline
      */
     boolean endIfDue(boolean keyDeleted, IntPredicate mayEnd, long now) {
         if (active && keyDeleted) {
@@ -80,7 +80,7 @@ final class Adoption {
         return true;
     }
 
-    /** Lets passes delete the previous run's routes to these peers' destinations and tunnel addresses. */
+    /** Marks these peers' destinations and tunnel addresses as claimed, so passes may delete old routes to them. */
     void claim(Stream<Peer> peers) {
         if (active) {
             peers.forEach(peer -> {
@@ -95,8 +95,8 @@ final class Adoption {
     }
 
     /**
-     * Returns {@code view} without the peers that claim a subnet which a route kept from the previous run sends to
-     * another host. Gossip may not have heard that other host yet. {@code dump} has the kernel's present routes.
+     * Returns {@code view} without each peer whose subnet the previous run has routed to another host. That host may
+     * still own the subnet, although gossip has not heard it yet. {@code dump} has the kernel's present routes.
      */
     PeerView withoutConflicts(PeerView view, Dump dump) {
         if (!active) {

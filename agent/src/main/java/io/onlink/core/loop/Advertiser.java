@@ -26,8 +26,8 @@ final class Advertiser {
     }
 
     /**
-     * Updates the generation and seniority of this host's advertisement, which decide conflicts over a name or subnet.
-     * Then tells each new host that is choosing a subnet whether this host agrees or objects to the choice.
+     * Recomputes this host's generation and seniority from what gossip knows of other members and earlier runs. Then
+     * tells each newcomer whether this host objects to its wanted subnet. Saves and gossips a changed advertisement.
      *
      * @param adverts the advertisements of the other hosts
      * @param routed the peers that this host routes to
@@ -45,7 +45,7 @@ final class Advertiser {
         }
     }
 
-    /** Advertises this host's current MTU, LANs and other offers, given the kernel's links in {@code dump}. */
+    /** Updates this host's advertisement with the MTU and LANs found in {@code dump}, and the features' offers. */
     void follow(Dump dump) {
         attach(context.additions().offers().apply(settings.attachment(dump)));
     }

@@ -60,8 +60,8 @@ public final class Agent {
         /** The kernel has reported a network change, so the agent may have to repair its links or routes. */
         KERNEL,
         /**
-         * No peer has changed: the agent woke up only to send a liveness probe, to read a probe's result or to check
-         * gossip's list of members again for impersonation and duplicate names. No extra pass runs.
+         * The loop woke up for a liveness probe or to recheck the members, and no peer has changed. A pass runs only if
+         * one is due anyway.
          */
         NO_NEWS,
         TIMER
@@ -126,13 +126,13 @@ public final class Agent {
     /** Withdraws offers from this host's advertisement when the whole host shuts down. */
     public interface LastWord {
         /**
-         * Returns what this host still advertises of {@code offered} as it shuts down. {@code view} has its peers, and
-         * {@code late} names the gateways among them that have not answered a liveness probe in time.
+         * Returns the part of {@code offered} that this host still advertises as it shuts down. {@code view} has the
+         * peers that could take over. {@code late} names the gateways among them that have missed a liveness probe.
          */
         Attachment apply(Attachment offered, PeerView view, Set<NodeName> late);
     }
 
-    /** Lets {@code word} withdraw this host's offers at shutdown, after {@link #run}. Returns true on a change. */
+    /** Lets {@code word} withdraw offers after {@link #run}. Returns whether this host's advertisement changed. */
     public boolean say(LastWord word) {
         Attachment before = passes.advertiser.claim.now().attachment();
         Attachment after = word.apply(before, passes.view(), members.yielding());
@@ -230,8 +230,8 @@ public final class Agent {
     }
 
     /**
-     * Runs a pass if one is due. Otherwise only sends the liveness probes that are due, which go every two seconds to
-     * the hosts of silent agents.
+     * Runs a pass if one is due, and reports {@code trigger} as its cause. Otherwise only sends the liveness probes
+     * that are due, which go every two seconds to the hosts of silent agents.
      */
     private void passOnlyIfDue(Trigger trigger, EventQueue.Batch batch, long now) {
         if (untilPass(now) <= 0) {
@@ -281,7 +281,10 @@ public final class Agent {
                 members.untilChange(now).orElse(Long.MAX_VALUE));
     }
 
-    /** Returns the nanoseconds by which to delay a pass that only kernel notifications have triggered. */
+    /**
+     * Returns the nanoseconds by which to delay a pass that only kernel notifications have triggered. The delay limits
+     * the repairs while another program keeps changing the routes.
+     */
     long pause(long now) {
         return backoff.pause(now);
     }

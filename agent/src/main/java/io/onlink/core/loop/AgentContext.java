@@ -34,6 +34,8 @@ public record AgentContext(
     /**
      * Holds what the loop remembers of earlier runs, and the stores in which it saves that state for the next run.
      *
+     * @param exclusions the hosts that were put out of the mesh, whose advertisements are refused
+     * @param keyProofs which peers have shown, since a mesh key was deleted, that they have a remaining key
      * @param cachedPeers the peers of the previous run, to which this host routes until gossip hears another host
      * @param peerStore saves the peers for the next run
      * @param claimStore saves this host's advertisement, whose generation and seniority the next run needs
@@ -50,8 +52,9 @@ public record AgentContext(
      * Holds what the features contribute to each pass.
      *
      * @param paths gives a snapshot of the path probes' results, from which a pass chooses carriers and MTUs
-     * @param probes gives the newest results of the path probes at any time
+     * @param probes gives the live results of the path probes, for decisions on silent peers and for the report
      * @param offers lets the features add their offers to what this host advertises about its links and ports
+     * @param newcomers decides what this host tells a member that wants a subnet
      * @param subnetAdvice tells the user what to do if another host owns this host's subnet
      */
     public record Additions(

@@ -40,7 +40,8 @@ final class ChangeLog {
     /**
      * Logs the kernel changes that one pass has made, and the claims that it has refused.
      *
-     * @return the rejections that were logged, each with the text of its log line
+     * @param reason why the pass made the changes, in words for the log
+     * @return the refused claims that got a log line this time, each with the text of that line
      */
     List<Rejection> pass(String reason, ReconcileResult result, long nowNanos) {
         Map<Ipv4, NodeName> now = new HashMap<>();
@@ -78,7 +79,10 @@ final class ChangeLog {
         return name == null ? "" : "peer " + name + ", ";
     }
 
-    /** Logs the peers that have stopped answering gossip, have returned or have departed since the last call. */
+    /**
+     * Logs the peers that have stopped answering gossip, have returned or have departed since the last call. The log
+     * names {@code hold} as the time within which a silent peer may lose its routes.
+     */
     void members(MemberTable members, Map<NodeName, Departure> departures, Duration hold) {
         for (MemberTable.Change change : members.changes()) {
             LOG.debug("{}: {} to {}: {}", change.name(), change.from(), change.to(), change.reason());

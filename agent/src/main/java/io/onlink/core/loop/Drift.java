@@ -30,8 +30,10 @@ final class Drift {
     }
 
     /**
-     * Returns the kernel changes of a pass that undid another program's work. Call it only if no peer or hop changed.
-     * Adding a route where a conflicting route was is no repair, nor is {@code newMtu}, which follows the underlay.
+     * Returns the kernel changes of a pass that undid another program's work. Call it only if no peer or hop changed. A
+     * route that is added after a conflicting route has gone does not count.
+     *
+     * @param newMtu the pass's adjustment to a new MTU of the underlay, which does not count either
      */
     List<Change> repairs(ReconcileResult result, Optional<Change.SetMtu> newMtu) {
         // The candidate ways must be unchanged too, because a way can get its link before any hop lists that way.
@@ -47,9 +49,9 @@ final class Drift {
     }
 
     /**
-     * Returns whether a kernel change is no sign of drift, because it is also needed in normal operation. Unused links,
-     * ports and WireGuard peers are deleted some time after their last use. Also, udev sets the reverse-path filter of
-     * each new link, WireGuard moves endpoints, and unreachable routes are removed for new underlay addresses.
+     * Returns whether a kernel change is no sign of drift, because passes also make it in normal operation. They delete
+     * unused links, ports and WireGuard peers, and the unreachable routes to new underlay addresses. They also correct
+     * the reverse-path filter that udev sets on each new link, and the endpoints that WireGuard moves.
      */
     static boolean isRoutine(Change change) {
         return change instanceof Change.DeleteLink
@@ -69,8 +71,8 @@ final class Drift {
     }
 
     /**
-     * Returns this pass's change of the tunnel's MTU, if the underlay's MTU has changed. A change that only restores
-     * the MTU of the previous pass does not count.
+     * Returns the change with which this pass adjusted the tunnel to a new MTU of the underlay. It is empty if the pass
+     * left the tunnel's MTU alone, or only set it back after another program had changed it.
      */
     Optional<Change.SetMtu> newMtu(ReconcileResult result) {
         int before = tunnelMtu;

@@ -49,7 +49,7 @@ final class HostReachability {
     static final int APART_MILLIS = 250;
     private static final int LATER_APART_MILLIS = 1250;
 
-    /** With TCP_QUICKACK off, the kernel delays a handshake's last ACK by 200 ms, so the reset can come first. */
+    /** Turned off, this delays the handshake's last ACK by 200 ms, so this host can reset the connection first. */
     private static final ChannelOption<Boolean> QUICKACK = NioChannelOption.of(ExtendedSocketOptions.TCP_QUICKACK);
 
     private final EventLoop loop;
@@ -67,8 +67,9 @@ final class HostReachability {
     }
 
     /**
-     * Starts a liveness probe of {@code host}. The future stays open while that host is silent; cancel it to stop the
-     * attempts. A local failure gives {@link Answer#NOT_SENT}. {@code took} gets the answer time in milliseconds.
+     * Starts a liveness probe of {@code host}, with a socket from {@code sockets} for each attempt. The future stays
+     * open while that host is silent; cancel it to stop the attempts. A local failure gives {@link Answer#NOT_SENT}.
+     * {@code took} gets the answer time in milliseconds.
      */
     static CompletableFuture<Answer> ask(
             EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took) {
@@ -127,15 +128,15 @@ final class HostReachability {
     }
 
     /**
-     * Returns whether the exception's message contains this text. Java shows ETIMEDOUT and ENETUNREACH only in the
-     * message, whose language the launcher sets. ETIMEDOUT occurs during a liveness probe if tcp_syn_retries is 1.
+     * Returns whether the message of {@code cause} contains {@code error}. Java has no exception class for ENETUNREACH
+     * or for ETIMEDOUT, which occurs if tcp_syn_retries is 1. The launcher sets the language of such messages.
      */
     private static boolean says(@Nullable Throwable cause, String error) {
         String text = cause == null ? null : cause.getMessage();
         return text != null && text.contains(error);
     }
 
-    /** Returns whether a route leads to the probed host. Connecting a UDP socket looks it up, and sends nothing. */
+    /** Returns whether a route leads from the local address {@code from} to the probed host. Sends no packet. */
     private boolean hasRoute(@Nullable SocketAddress from) {
         try (DatagramChannel lookUp = DatagramChannel.open(StandardProtocolFamily.INET)) {
             lookUp.bind(from).connect(host);

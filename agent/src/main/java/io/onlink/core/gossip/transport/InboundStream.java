@@ -72,7 +72,7 @@ final class InboundStream extends ByteToMessageDecoder {
         var unused = channel.close();
     }
 
-    /** Closes a member's old connection, but counts no refusal: a host behind shared NAT often opens a new one. */
+    /** Closes a member's surplus connection without counting it as refused. Behind shared NAT, it is normal. */
     private static void retire(Channel channel) {
         var unused = channel.close();
     }

@@ -23,7 +23,7 @@ public final class Messenger {
 
     static final int LEAST_BYTES = 1024;
 
-    /** At most this many received messages of a frame type may queue, if its payloads are limited to 1,024 bytes. */
+    /** Replaces {@link #MAX_WAITING_BYTES} for frame types of at most 1,024 bytes: this many messages may queue. */
     private static final int MAX_WAITING_SHORT = 1000;
 
     private final GossipSockets sockets;
@@ -50,14 +50,17 @@ public final class Messenger {
         return sockets.keys().orElseThrow();
     }
 
-    /** Sends a message to the run with this boot id, if that run is a member. Other members may forward it. The message can be lost. */
+    /**
+     * Sends a message to the run with this boot id, if that run is a member. The message can be lost. If {@code
+     * attempt} says that it repeats an unanswered message, it also goes through other members.
+     */
     public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
         delivery.send(boot, type, payload, attempt);
     }
 
     /**
-     * Sends a message only to the address that the peer has signed, so that no other member can redirect it. The message takes no detour, and
-     * can be lost. Shared NAT is the exception: see {@code NatMappings}.
+     * Sends a message only to the address that the peer has signed, so that no other member can redirect it. The
+     * message can be lost. It takes a detour only if shared NAT leaves no direct path ({@code NatMappings}).
      */
     public void sendDirectly(Advertisement advert, FrameType type, byte[] payload) {
         delivery.sendDirectly(advert, type, payload);

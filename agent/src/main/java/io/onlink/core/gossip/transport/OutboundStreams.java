@@ -56,7 +56,10 @@ final class OutboundStreams {
         });
     }
 
-    /** Returns the TCP connection to a peer, opened if needed. If this host is behind shared NAT, it is two-way. */
+    /**
+     * Returns the TCP connection to a peer, and opens it if needed. A host behind shared NAT also receives on it,
+     * because the peer cannot connect to such a host.
+     */
     ChannelFuture connection(Session to) {
         ChannelFuture existing = connections.get(to.boot());
         if (existing != null && (!existing.isDone() || existing.channel().isActive())) {

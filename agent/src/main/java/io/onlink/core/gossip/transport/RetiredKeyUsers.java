@@ -19,7 +19,7 @@ import java.util.TreeMap;
 public final class RetiredKeyUsers {
     static final int MAX_ADDRESSES = 8;
 
-    /** An address is reported this long after its last packet with a retired key. Hosts retry within a minute. */
+    /** An address stays listed this long after its last packet. A host with a retired key sends within a minute. */
     static final Duration EXPIRY = Duration.ofMinutes(2);
 
     private static final class Use {

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits the memory of outgoing messages that wait for a session, a connection or a slow peer. Without a limit, a
- * faulty member could name any number of peers to send to. Only the gossip thread uses this class.
+ * Limits the memory of outgoing messages that wait for a session, a connection or a slow peer. Otherwise a faulty
+ * member could fill the heap by announcing many peers that do not exist. Only the gossip thread uses this class.
  */
 final class SendQueueLimits {
     /** The maximum number of bytes of outgoing messages that may wait to be sent, for all peers together. */

@@ -60,7 +60,7 @@ final class Transport implements PacketSink {
     /** Timeout of a TCP connection attempt, in milliseconds. */
     static final int CONNECT_TIMEOUT_MILLIS = 1000;
 
-    /** A datagram with this payload tests whether the peer's kernel can decrypt a new ESP key. Gossip ignores it. */
+    /** The payload of the datagrams with which IPsec tests a new key in the peer's kernel. Gossip discards them. */
     static final byte[] KEY_TEST = "onlink key test".getBytes(StandardCharsets.US_ASCII);
 
     /** Gets each frame that arrives from another agent, decrypted and decoded, on the gossip thread. */
@@ -98,10 +98,10 @@ final class Transport implements PacketSink {
 
     private long timerAt;
 
-    /** Matches the addresses of seeds and members, even silent ones. A stranger's connections are dropped first. */
+    /** Matches the addresses of seeds and members, even silent ones. {@link #expect} says how they are favoured. */
     private Predicate<InetAddress> expected = address -> false;
 
-    /** Is told of each agent that asks for a session again, which shows that this host's answer was lost or late. */
+    /** Is told of each agent that repeats its session handshake because it got no answer from this host in time. */
     private Consumer<Contact> waiting = agent -> {};
 
     /** The UDP socket, or null while the transport is not open. Any thread may read this field. */
@@ -250,7 +250,7 @@ final class Transport implements PacketSink {
         return socket == null ? 0 : socket.backlog();
     }
 
-    /** Postpones handshake retries by twice {@code delay} nanoseconds while this process lacks CPU. 0 ends that. */
+    /** Sets the gossip thread's lag in nanoseconds, or 0 if none. Handshakes retry later by twice that time. */
     void overloaded(long delay) {
         boolean ended = delay == 0 && overloadDelay > 0;
         overloadDelay = delay;
@@ -299,7 +299,7 @@ final class Transport implements PacketSink {
         return sender;
     }
 
-    /** Starts the timer for handshake retries unless it runs, because a received packet can start a handshake. */
+    /** Sets the timer for handshake retries if none is set. Called after each packet, which may start a handshake. */
     private void startTimer() {
         if (timer == null) {
             updateTimer();
@@ -336,8 +336,8 @@ final class Transport implements PacketSink {
     }
 
     /**
-     * Sets which addresses belong to seeds and members. Their packets with an unknown mesh key are logged for each
-     * address, and their unauthenticated TCP connections are dropped last. Only the gossip thread calls this.
+     * Sets which addresses belong to seeds and members. Each of them gets its own warning about an unknown mesh key. If
+     * too many TCP connections await authentication, theirs are closed last. Only the gossip thread calls this.
      */
     void expect(Predicate<InetAddress> addresses) {
         expected = addresses;
@@ -362,7 +362,10 @@ final class Transport implements PacketSink {
         }
     }
 
-    /** Sets who is told when an agent asks for a session again, having got no answer. Call before {@link #open}. */
+    /**
+     * Sets the listener that learns of each agent that repeats its session handshake because this host has not answered
+     * in time. Gossip then asks another member to contact that agent. Call this before {@link #open}.
+     */
     void onWaiting(Consumer<Contact> listener) {
         waiting = listener;
     }

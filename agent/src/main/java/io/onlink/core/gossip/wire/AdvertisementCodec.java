@@ -30,7 +30,7 @@ public final class AdvertisementCodec {
     /** The maximum length of an encoded advertisement. The limits on subnets and grants keep every claim below it. */
     public static final int MAX_BYTES = 1024;
 
-    /** The bytes kept free in a run's first advertisement for numbers that grow later. LANs are not included. */
+    /** The bytes reserved for an advertisement's numbers, such as its seniority, to get longer during a run. */
     private static final int GROWTH = 32;
 
     private AdvertisementCodec() {}
@@ -103,14 +103,14 @@ public final class AdvertisementCodec {
                 .toByteArray();
     }
 
-    /** Returns whether a run's first advertisement fits the size limit with a signature and 32 bytes to grow. */
+    /** Returns whether the node key's signature will fit into this run's advertisements, judged by the first one. */
     public static boolean hasRoomForSignature(Advertisement first) {
         return encode(first).length + GROWTH + Identity.SIGNATURE_FIELD <= MAX_BYTES;
     }
 
     /**
-     * Returns as many of the service {@code instances} as fit into every advertisement of a run without exceeding the
-     * size limit. {@code first} is the run's first advertisement, and {@code lans} are all LANs that it may offer.
+     * Returns as many of the service {@code instances} as fit into every advertisement of a run. The room is what the
+     * run's {@code first} advertisement leaves if it is signed and offers all of {@code lans}.
      */
     public static List<Instance> fitting(Advertisement first, List<Prefix> lans, List<Instance> instances) {
         Attachment now = first.attachment();

@@ -38,7 +38,7 @@ public enum FrameType {
     SUBNET_ACK(17, 17),
     /**
      * An empty frame that tells a peer: "My path probes to you get no replies." The peer then probes the path at once.
-     * It must advertise {@code CHECKS_BACK}.
+     * The receiver must advertise {@code CHECKS_BACK}.
      */
     UNANSWERED(18, 0),
     /**
@@ -46,7 +46,10 @@ public enum FrameType {
      * TCP. The sender then sends its long frames there. The receiver must advertise {@code BEHIND_SHARED_NAT}.
      */
     CALL_BACK(19, 0),
-    /** Tells a new host behind shared NAT whether it can join. It answers a {@link #WHERE} with a placeholder. */
+    /**
+     * Tells a new host behind shared NAT whether it can join. The host asks by a {@link #WHERE} that contains its
+     * placeholder.
+     */
     ADVICE(20);
 
     private static final FrameType[] ALL = values();

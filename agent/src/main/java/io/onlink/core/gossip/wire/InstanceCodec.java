@@ -25,7 +25,10 @@ final class InstanceCodec {
 
     private InstanceCodec() {}
 
-    /** Adds service instances to {@code message} up to {@code room} bytes. Standby and drained ones are cut first. */
+    /**
+     * Adds service instances to {@code message} while it stays within {@code room} bytes. Those that DNS omits are left
+     * out first. Addresses are shortened by the leading bytes that they share with the host's {@code subnets}.
+     */
     static void add(Advertisement.Builder message, List<Instance> instances, List<Prefix> subnets, int room) {
         message.addAllInstances(encode(withheld(false, instances), subnets));
         message.addAllWithheld(encode(withheld(true, instances), subnets));
@@ -37,7 +40,7 @@ final class InstanceCodec {
         }
     }
 
-    /** Returns the service instances whose encoding fits into {@code room} bytes, at most 32 of them. */
+    /** Returns the service instances, at most 32, that a host with these subnets can encode in {@code room} bytes. */
     static List<Instance> fitting(List<Instance> instances, List<Prefix> subnets, int room) {
         List<Instance> first = Stream.concat(withheld(false, instances).stream(), withheld(true, instances).stream())
                 .limit(ServiceRule.MAX_INSTANCES)
@@ -53,7 +56,10 @@ final class InstanceCodec {
                 .toList();
     }
 
-    /** Decodes the service instances of an advertisement. Standby and drained ones, which DNS omits, come last. */
+    /**
+     * Decodes an advertisement's service instances, with those that DNS omits last. The advertising host's {@code
+     * subnets} supply the leading bytes of the addresses.
+     */
     static List<Instance> decode(Advertisement message, List<Prefix> subnets) {
         List<Instance> all = new ArrayList<>();
         for (Instance one : decode(message.getInstancesList(), subnets)) {
@@ -86,7 +92,10 @@ final class InstanceCodec {
         return messages;
     }
 
-    /** Decodes service instances. Skips invalid and surplus ones, so a bad service never costs its host a route. */
+    /**
+     * Decodes at most 32 service instances, and skips invalid ones, so that a bad service never costs its host a route.
+     * That host's {@code subnets} supply the leading bytes of the addresses.
+     */
     static List<Instance> decode(List<io.onlink.proto.v1.Instance> messages, List<Prefix> subnets) {
         List<Instance> instances = new ArrayList<>();
         String service = "";

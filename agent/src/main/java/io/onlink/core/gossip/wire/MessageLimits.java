@@ -16,7 +16,7 @@ final class MessageLimits {
     /** A gossip message may have this many protobuf fields that only later versions know: four for each member. */
     static final int MAX_UNKNOWN = 4 * Message.MAX_MEMBERS;
 
-    /** A gossip message may list this many numbers: all members' accusers, and the 64 hashes of anti-entropy. */
+    /** The most fixed64 list elements in one gossip message: enough for all accusers and 64 anti-entropy hashes. */
     static final int MAX_ELEMENTS = Member.MAX_ACCUSERS * Message.MAX_MEMBERS + Long.SIZE;
 
     /**
@@ -61,7 +61,10 @@ final class MessageLimits {
             return matches ? kind : ' ';
         }
 
-        /** Returns the layout of the protobuf message inside a field with this type code, or null if it has none. */
+        /**
+         * Returns the layout of the message nested in a field, or null if none. {@code kind} is the field's character
+         * in the table of {@link Shape}, and {@code tag} is its protobuf tag.
+         */
         static @Nullable Shape nested(char kind, int tag) {
             return switch (kind) {
                 case 'B' -> values()[WireFormat.getTagFieldNumber(tag)];
