@@ -83,7 +83,7 @@ final class FailureDetector {
     /** How many members to probe per period. It doubles when a ping times out, and an ack resets it to 1. */
     private int targets = 1;
 
-    /** Whether this process was paused in the current probe period. A timeout then starts no extra probes. */
+    /** Whether this process was paused in this probe period. A ping's timeout then does not raise {@link #targets}. */
     private boolean stalled;
 
     private long lastHeardAt;

@@ -52,8 +52,8 @@ final class GossipRounds {
     }
 
     /**
-     * Broadcasts once more each leave of a member that this node heard of before the time {@code until}, for members
-     * that missed the news. Each leave is repeated only once, and the search for them runs at most once a second.
+     * Repeats the broadcast of the leaves that this node heard of before the time {@code until}, for members that
+     * missed them. It repeats each leave once, and does nothing if it ran less than a second ago.
      */
     private void repeatLeaves(long until) {
         if (until - leavesRepeatedUntil < Timing.PROBE_INTERVAL) {

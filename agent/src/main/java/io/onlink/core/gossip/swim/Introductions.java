@@ -20,20 +20,20 @@ final class Introductions {
      */
     static final int SEQ = 0;
 
-    /** A slow seed hands the same joining node to a member at most once in this time, which outlasts a handshake. */
+    /** The least time between two introductions of the same joining node. It is longer than a handshake takes. */
     private static final long PAUSE = TimeUnit.SECONDS.toNanos(5);
 
-    /** The most joining nodes in 5 s that this node hands to other members or contacts for a slow seed, in total. */
+    /** The most introductions of joining nodes in 5 s, counting both those this node requests and those it serves. */
     private static final int MAX_NEWCOMERS = 256;
 
     private final MembershipRules membership;
     private final AntiEntropy antiEntropy;
     private final Outbox outbox;
 
-    /** When each joining node, by boot id, was last handed from a slow seed to a member. It limits repetitions. */
+    /** When this node requested or served the introduction of each joining node, by boot id, to avoid repeating it. */
     private final Map<Long, Long> introducedAt = new LinkedHashMap<>();
 
-    /** The member heard last. It runs and needs no handshake, so a slow seed asks it to contact joining nodes. */
+    /** The member that this node heard last, and asks to contact joining nodes. A session with it already exists. */
     private @Nullable Contact latest;
 
     Introductions(MembershipRules membership, AntiEntropy antiEntropy, Outbox outbox) {
@@ -46,7 +46,7 @@ final class Introductions {
         latest = member;
     }
 
-    /** Asks another member to contact a joining node that has repeated its handshake, as this seed was too slow. */
+    /** Asks another member to contact a joining node that is still waiting for this node to answer its handshake. */
     void waiting(long now, Contact newcomer) {
         if (latest != null && isDue(now, newcomer)) {
             outbox.send(latest, new Message.PingRequest(SEQ, newcomer));

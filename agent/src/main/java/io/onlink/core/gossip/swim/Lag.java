@@ -13,7 +13,7 @@ public final class Lag {
     private long worst;
     private long worstBefore;
 
-    /** Records, for the metrics, that a thread's timer ran {@code nanos} late. A negative delay counts as 0. */
+    /** Records that a timer of the measured thread ran {@code nanos} late. A negative value counts as 0. */
     public synchronized void late(long now, long nanos) {
         advance(now);
         worst = Math.max(worst, nanos);

@@ -12,7 +12,7 @@ final class LocalHealth {
     /** The worst local health score; 0 is healthy. A node multiplies its probe timeouts by its score plus one. */
     static final int WORST = 4;
 
-    /** The factor by which probe timeouts grow when this process is most short of CPU time; see {@link Overload}. */
+    /** The factor by which probe timeouts grow when the {@link Overload} delay is at its maximum. */
     private static final double OVERLOADED = 10;
 
     final Overload overload = new Overload();

@@ -18,7 +18,7 @@ public record Member(Contact contact, long incarnation, State state, Bytes paylo
     /** The maximum size of a member's encoded advertisement, in bytes. */
     public static final int MAX_PAYLOAD = 1024;
 
-    /** The highest valid incarnation. Forged records raise an incarnation only in small steps, and never this far. */
+    /** The highest valid incarnation. Even forged records cannot drive a member this far, as each step is limited. */
     public static final long MAX_INCARNATION = 1L << 48;
 
     /** The most accusers that a suspect's record lists. More would not shorten the suspicion's timeout. */
@@ -53,7 +53,7 @@ public record Member(Contact contact, long incarnation, State state, Bytes paylo
         return contact.boot();
     }
 
-    /** Returns whether this is a short record of a suspect or dead member: no advertisement and no leave proof. */
+    /** Returns whether this record of a suspect or dead member omits the advertisement and the leave token's hash. */
     boolean isBrief() {
         return proof.size() == 0;
     }
@@ -63,14 +63,17 @@ public record Member(Contact contact, long incarnation, State state, Bytes paylo
         return new Member(contact, incarnation, other, payload, proof, by);
     }
 
-    /** Returns the record to broadcast. For a suspect or dead member, it omits advertisement and leave proof. */
+    /** Returns the record to broadcast: the short form ({@link #isBrief}) if suspect or dead, or else this record. */
     Member forBroadcast() {
         return state == State.SUSPECT || state == State.DEAD
                 ? new Member(contact, incarnation, state, Bytes.EMPTY, Bytes.EMPTY, accusers)
                 : this;
     }
 
-    /** Returns the record for anti-entropy, whose receiver may not know the member. It is shortened only if dead. */
+    /**
+     * Returns the record to send in anti-entropy. Only a dead member's record omits the advertisement, because the
+     * receiver may not know a suspect yet.
+     */
     Member forSync() {
         return state == State.DEAD ? forBroadcast() : this;
     }

@@ -34,9 +34,9 @@ final class MemberList {
     static final int MAX_PAYLOADS = 4 << 20;
 
     /**
-     * Once this many runs are known at one address, a further run is not added if it is already a suspect. Every member
-     * that has just started gives a suspect its full timeout again. So without this limit, former runs would pile up in
-     * a mesh whose agents all crash soon after their start.
+     * When an address has this many runs, a further run there is ignored if it arrives as a suspect. Each newly started
+     * member restarts the timeout of a suspect that it hears of. Without this limit, former runs would therefore pile
+     * up in a mesh whose agents all crash soon after their start.
      */
     static final int MAX_RUNS = 4;
 
@@ -102,7 +102,10 @@ final class MemberList {
         return tombstones.get(boot);
     }
 
-    /** Returns the highest incarnation that this member has sent itself, or 0. It limits what others can forge. */
+    /**
+     * Returns the highest incarnation that the member with this boot id has sent itself, or 0. Records from others may
+     * exceed it by at most {@link MembershipRules#MAX_INCARNATION_STEP}.
+     */
     long confirmedIncarnation(long boot) {
         Entry entry = entries.get(boot);
         Tombstone tombstone = tombstones.get(boot);
@@ -116,7 +119,7 @@ final class MemberList {
         return entry != null ? entry.commitmentConfirmed : tombstone != null && tombstone.commitmentConfirmed;
     }
 
-    /** Notes that a member has sent this record itself, so its incarnation and leave proof are not forged. */
+    /** Trusts the incarnation and the leave token's hash in this record, because its member has sent it itself. */
     void confirm(Member own) {
         Entry entry = entries.get(own.boot());
         if (entry != null) {
@@ -202,7 +205,7 @@ final class MemberList {
         }
     }
 
-    /** Remembers the address of a lost member as a rejoin target, unless a member is present at that address. */
+    /** Adds a rejoin target that was lost at the time {@code since}, unless an alive or suspect member is there. */
     void addLost(Contact address, long since) {
         if (!isPresentAt(address)) {
             lost.put(address.anyBoot(), since);
@@ -286,7 +289,10 @@ final class MemberList {
         return addresses.containsKey(address.anyBoot());
     }
 
-    /** Returns the members and tombstones by bucket (a 64th of the list), for the buckets set in {@code mask}. */
+    /**
+     * Returns the members and tombstones in the buckets that anti-entropy exchanges, by bucket number. {@code mask} has
+     * one bit for each wanted bucket.
+     */
     SortedMap<Integer, List<Member>> inBuckets(long mask) {
         SortedMap<Integer, List<Member>> found = new TreeMap<>();
         Stream.concat(present.stream(), tombstones.values().stream().map(Tombstone::member))

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class MembershipRules {
     /**
-     * A second-hand record is accepted up to this many incarnations above the highest that its member has sent itself.
-     * So the member must refute only records within this range, and forged records cannot use up its incarnations.
+     * How far the incarnation in a record from a third party may exceed the highest that the member has sent itself.
+     * Records beyond that are ignored. So forged records cannot use up the incarnations that a member needs to refute.
      */
     static final long MAX_INCARNATION_STEP = 1L << 10;
 
-    /** The most members queued for a ping that checks possibly forged news about them. Others wait for a repeat. */
+    /** The most members queued for a ping that checks possibly forged news about them. Further ones are skipped. */
     private static final int MAX_TO_VERIFY = 16;
 
     /** The most members, back after being declared dead, that wait to be told who has left the mesh meanwhile. */
@@ -40,7 +40,7 @@ final class MembershipRules {
     private final Map<Long, Member> toVerify = new LinkedHashMap<>();
     private final Bytes leaveToken;
 
-    /** The tombstones, by boot id, of members that proved alive after all. Each is told who has left since then. */
+    /** The old tombstones, by boot id, of members that refuted their death and must be told of missed leaves. */
     private final Map<Long, MemberList.Tombstone> returned = new LinkedHashMap<>();
 
     /** Members that have left, but that the last message called suspect or dead. Its sender is told of the leaves. */
@@ -106,7 +106,10 @@ final class MembershipRules {
         broadcasts.removeIf(boot -> unconfirmed.contains(now, boot));
     }
 
-    /** Stores and broadcasts this node's record with this advertisement, and the incarnation {@code above + 1}. */
+    /**
+     * Stores and broadcasts a new record of this node, with {@code payload} as its advertisement. The record's
+     * incarnation is {@code above + 1}, so it overrides all records up to the incarnation {@code above}.
+     */
     void updateSelf(long now, Bytes payload, long above) {
         self = new Member(self.contact(), above + 1, State.ALIVE, payload, self.proof(), List.of());
         replace(self, now);
@@ -119,7 +122,7 @@ final class MembershipRules {
         replace(self, now);
     }
 
-    /** Refutes a received record about this node if it differs from the true one. Returns whether it did so. */
+    /** Overrides a wrong record about this node by broadcasting a higher incarnation. Returns whether it did so. */
     private boolean mergeSelf(long now, Member heard) {
         boolean left = self.state() == State.LEFT || heard.state() == State.LEFT;
         long step = heard.incarnation() - self.incarnation();
@@ -134,7 +137,7 @@ final class MembershipRules {
         return true;
     }
 
-    /** Applies a record of another member, and returns whether it was news. {@code own} means it is first-hand. */
+    /** Applies a received record, and returns whether it was news. With {@code own}, it describes its sender. */
     private boolean mergeOther(long now, Member heard, boolean own) {
         Member known = members.get(heard.boot());
         if (known != null && (known.state() == State.LEFT || heard.state() == State.LEFT)) {
@@ -190,7 +193,7 @@ final class MembershipRules {
         }
     }
 
-    /** Removes and returns the records of members about which news may be forged, so the caller can ask each one. */
+    /** Removes and returns the members to ping for their true record, because news about them may be forged. */
     List<Member> takeToVerify() {
         List<Member> taken = List.copyOf(toVerify.values());
         toVerify.clear();
@@ -202,14 +205,20 @@ final class MembershipRules {
         return !toVerify.isEmpty();
     }
 
-    /** Removes and returns the members that have left, but that a sender has called suspect or dead, to tell it. */
+    /**
+     * Removes and returns the departed members that the last message called suspect or dead. Its sender has missed
+     * their leaves, and must be told.
+     */
     List<Member> takeMissedLeaves() {
         List<Member> taken = List.copyOf(missedLeaves);
         missedLeaves.clear();
         return taken;
     }
 
-    /** Returns, only once, the tombstone of a member that was declared dead and has proved alive; otherwise null. */
+    /**
+     * Removes and returns the old tombstone of a member that has refuted its death, or null if there is none. The
+     * tombstone's time shows which leaves the member may have missed.
+     */
     MemberList.@Nullable Tombstone takeReturned(long boot) {
         return returned.remove(boot);
     }
@@ -218,7 +227,7 @@ final class MembershipRules {
         return new Member(member.contact(), member.incarnation(), State.LEFT, Bytes.EMPTY, token, List.of());
     }
 
-    /** Returns the member's record as dead, without the advertisement. A member that lives would send that again. */
+    /** Returns a copy of the record in the state dead. It omits the advertisement, which a refutation brings back. */
     private static Member asDead(Member member) {
         return new Member(
                 member.contact(), member.incarnation(), State.DEAD, Bytes.EMPTY, member.proof(), member.accusers());
@@ -322,7 +331,7 @@ final class MembershipRules {
         }
     }
 
-    /** Declares a member dead at once, as its run is known to be over. Each node learns that without a broadcast. */
+    /** Declares dead a run that a later run has replaced. Nothing is broadcast, as each node sees the later run. */
     void end(long now, long boot) {
         Member known = members.get(boot);
         if (known != null && known.state().present() && boot != self.boot()) {

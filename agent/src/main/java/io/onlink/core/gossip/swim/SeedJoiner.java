@@ -11,14 +11,14 @@ import java.util.random.RandomGenerator;
  * partition find each other again, with or without a common seed.
  */
 final class SeedJoiner {
-    /** All members together contact at least this many rejoin targets per second, even if there are only a few. */
+    /** With few rejoin targets, the whole mesh still makes about this many attempts per second to contact them. */
     private static final double MIN_REJOIN_RATE = 4;
 
     private static final class Seed {
         long retryInterval = Timing.JOIN_RETRY_MIN;
         long nextAt;
 
-        /** Whether an alive or suspect member had this seed's address at the last check. It reveals a lost seed. */
+        /** Whether the seed was an alive or suspect member at the last check, so that its loss can be noticed. */
         boolean present;
 
         /** Whether a join attempt at this seed has yet to be counted in the metrics as a success or failure. */
@@ -42,7 +42,7 @@ final class SeedJoiner {
         this.rejoinAt = now;
     }
 
-    /** Replaces the seeds, at which this node makes join attempts while it knows no member at their address. */
+    /** Replaces the seeds. This node keeps trying to join at each seed's address until it knows a member there. */
     void seeds(long now, Collection<Contact> addresses) {
         List<Contact> wanted =
                 addresses.stream().map(Contact::anyBoot).distinct().toList();
@@ -92,7 +92,10 @@ final class SeedJoiner {
         return nanos * 3 / 4 + random.nextLong(nanos / 2);
     }
 
-    /** Contacts one random rejoin target. With more members than targets, nodes skip turns to share the work. */
+    /**
+     * May contact one random rejoin target. The chance falls with the size of the mesh, as all members share this work,
+     * and with the time since the target was lost.
+     */
     private void tryToRejoin(long now) {
         List<Map.Entry<Contact, Long>> lost =
                 List.copyOf(membership.members.lost().entrySet());
@@ -137,7 +140,7 @@ final class SeedJoiner {
         return next == Timing.NEVER ? next : next + overloadDelay();
     }
 
-    /** Returns the nanoseconds by which overload postpones join attempts. A slow seed may need as long to answer. */
+    /** Returns the ns by which CPU overload postpones join attempts, so that an equally slow seed can answer first. */
     private long overloadDelay() {
         return 3 * membership.health.overload.delay();
     }

@@ -12,7 +12,7 @@ final class StallAllowance {
 
     private long granted;
 
-    /** Returns the ns by which a pause of this process extends a member's time to answer, and uses them up. */
+    /** Returns how much of a pause of {@code nanos} still fits into the allowance, and counts that part as used. */
     long grant(long nanos) {
         long more = Math.max(0, Math.min(nanos, Math.max(MAX_TOTAL, nanos) - granted));
         granted += more;

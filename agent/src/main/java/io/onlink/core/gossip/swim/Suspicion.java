@@ -42,7 +42,7 @@ final class Suspicion {
         this.timeout = currentTimeout();
     }
 
-    /** Adds the boot ids of accusers, which shortens the suspect's time to refute. Returns whether one is new. */
+    /** Adds accusers by boot id, which shortens the suspect's time to refute. Returns whether any was added. */
     boolean accuse(Collection<Long> boots) {
         boolean added = false;
         for (long boot : boots) {
@@ -52,7 +52,10 @@ final class Suspicion {
         return added;
     }
 
-    /** Minimizes the suspect's time to refute, as another member declared it dead. Returns true the first time. */
+    /**
+     * Notes that another member has declared the suspect dead, which cuts the time to refute to its minimum. Returns
+     * whether that is news.
+     */
     boolean declaredDeadElsewhere() {
         boolean first = !declaredDeadElsewhere;
         declaredDeadElsewhere = true;

@@ -108,16 +108,16 @@ public final class Swim {
         // A nack needs no handling: it only shows that this node can receive messages, see FailureDetector.heard().
     }
 
-    /** Returns where to answer a sender: at its gossip address if known, as a TCP source port is not that port. */
+    /** Returns the sender's gossip address if known, or else {@code from}, whose port may be a TCP source port. */
     private Contact replyAddress(Contact from) {
         Member known = membership.members.get(from.boot());
         return known == null ? from : known.contact();
     }
 
     /**
-     * Tells the member with this boot id, if it is back after being declared dead, which members have left meanwhile.
-     * It thinks that they are dead, and anti-entropy would not correct that, because its hashes omit tombstones. Every
-     * node tells it when it first hears it again, because some nodes may have started since, and a message may be lost.
+     * If the member with this boot id is back after being declared dead, sends it the leaves that it has missed.
+     * Otherwise it would take those members for dead, because the hashes of anti-entropy omit tombstones. Every node
+     * sends the leaves, because a newly started node does not know them all, and a message may be lost.
      */
     private void tellReturnedMember(long boot) {
         MemberList.Tombstone tombstone = membership.takeReturned(boot);
@@ -131,7 +131,7 @@ public final class Swim {
         }
     }
 
-    /** Tells a sender that members which it called suspect or dead have left. Anti-entropy would not reveal that. */
+    /** If the sender has just accused members that have left, sends it their leaves, as anti-entropy would not. */
     private void tellMissedLeaves(Contact from) {
         List<Member> left = membership.takeMissedLeaves();
         if (!left.isEmpty()) {
@@ -151,7 +151,7 @@ public final class Swim {
         work(now);
     }
 
-    /** Declares the members with these boot ids dead at once, as their runs are over. A live one can refute it. */
+    /** Declares dead at once the runs with these boot ids, which later runs have replaced. They can still refute. */
     public void end(long now, Collection<Long> boots) {
         detectStall(now);
         boots.forEach(boot -> membership.end(now, boot));
@@ -176,8 +176,8 @@ public final class Swim {
     }
 
     /**
-     * Adds the addresses of members that an earlier run of this agent knew as rejoin targets, because the network may
-     * have been partitioned since.
+     * Adds rejoin targets: the addresses of members that an earlier run of this agent knew. They let this node find
+     * members beyond a network partition again.
      */
     public void addRejoinTargets(long now, Collection<Contact> addresses) {
         detectStall(now);
@@ -195,7 +195,7 @@ public final class Swim {
         membership.members.lost().remove(address);
     }
 
-    /** Returns the addresses of current and lost members, latest last, for the next run to use as rejoin targets. */
+    /** Returns the addresses to save as the next run's rejoin targets: current members first, then lost ones. */
     public List<Contact> rejoinTargets() {
         Contact own = membership.self().contact().anyBoot();
         return membership.members.rejoinTargets().stream()
@@ -269,19 +269,19 @@ public final class Swim {
     }
 
     /**
-     * Returns how many nanoseconds the caller should wait before it acts on the member list; 0 or less for no wait.
-     * After a long pause of this process, news arrives in any order: a member's leave may come before its return.
+     * Returns how many nanoseconds the caller should wait for the member list to settle; 0 or less for no wait. After a
+     * long pause of this process, the list can briefly show a member as left although its agent has started again.
      */
     public long settling(long now) {
         return settledAt - now;
     }
 
-    /** Reports that the caller has been reading messages for {@code nanos} without a break, a sign of overload. */
+    /** Notes that the caller has read messages for {@code nanos} without a break. Over 500 ms counts as overload. */
     public void backlog(long now, long nanos) {
         membership.health.overload.backlog(now, nanos);
     }
 
-    /** Returns the ns by which to delay work that can wait, as this process is short of CPU time: 0 to 4 s. */
+    /** Returns the ns by which to delay work that can wait: 0 normally, up to 4 s if CPU time is short. */
     public long overloadDelay() {
         return membership.health.overload.delay();
     }
@@ -345,7 +345,7 @@ public final class Swim {
         antiEntropy.setComplete();
     }
 
-    /** Whether the member list is complete: another member has sent all that it knows, or there is none to ask. */
+    /** Returns whether this node knows the whole mesh: a member has sent its full list, or none can send one. */
     public boolean complete() {
         return antiEntropy.isComplete();
     }

@@ -33,7 +33,7 @@ final class Timing {
     /** A member that checks another's suspicion pings the suspect for this long before it becomes an accuser too. */
     static final long CONFIRM_AFTER = millis(600);
 
-    /** The interval at which a member pings a suspect while it checks another member's suspicion. */
+    /** The interval at which a member pings a suspect that only others accuse, until it becomes an accuser too. */
     static final long CONFIRM_PING = millis(100);
 
     /** The interval at which an accuser keeps pinging a suspect, so that the suspect can still refute. */
@@ -61,8 +61,8 @@ final class Timing {
     static final long SETTLING = millis(2000);
 
     /**
-     * After a pause of this process of over 5 s, this node tells nobody about members that it has not heard of since,
-     * for at most this time. They may have died meanwhile, and the time is long enough to declare them dead.
+     * The longest time for which this node tells nobody about {@link UnconfirmedMembers} after a long pause of its
+     * process. It is long enough to declare dead those that have died during the pause.
      */
     static final long UNCONFIRMED = millis(30_000);
 
@@ -78,7 +78,10 @@ final class Timing {
     /** A node starts anti-entropy at most once in this time, and answers each member's request at most as often. */
     static final long SYNC_INTERVAL = millis(500);
 
-    /** A joining node that gets only incomplete member lists calls its own complete after so long without growth. */
+    /**
+     * A joining node takes its member list for complete once the list has not grown for this long. That ends the wait
+     * in a mesh that starts all at once, where no member has a complete list to send.
+     */
     static final long PARTIAL_VIEW = millis(3000);
 
     /** The first interval between join attempts at one seed. It doubles after each attempt, up to a limit. */
@@ -90,7 +93,7 @@ final class Timing {
     /** Longest interval between join attempts while other members are known. */
     static final long JOIN_RETRY_MAX = millis(10_000);
 
-    /** The average interval at which a node may contact one of its rejoin targets. */
+    /** The average interval at which a node decides whether to contact one of its rejoin targets. */
     static final long REJOIN = millis(1000);
 
     /** The address of a lost member is tried less and less often once the loss is older than this. */
@@ -100,8 +103,8 @@ final class Timing {
     static final long REJOIN_MAX = millis(60_000);
 
     /**
-     * The longest time from a network partition until its other side is declared dead. A member that returns is told of
-     * the leaves since this long before it was declared dead.
+     * The longest time that it takes to declare an unreachable member dead. A member that returns may therefore have
+     * missed leaves from this long before it was declared dead, and is told of those too.
      */
     static final long MAX_DETECTION = millis(30_000);
 

@@ -17,7 +17,10 @@ final class UnconfirmedMembers {
     private long since;
     private long until = Timing.NEVER;
 
-    /** After a long pause of this process, marks all members but the boot id {@code self} as possibly gone. */
+    /**
+     * After a long pause of this process, marks the {@code present} members as unconfirmed, except this node, whose
+     * boot id is {@code self}.
+     */
     void afterLongStall(long now, long self, Collection<Member> present) {
         present.forEach(member -> boots.add(member.boot()));
         boots.remove(self);
@@ -32,8 +35,8 @@ final class UnconfirmedMembers {
     }
 
     /**
-     * Notes that the member with this boot id was heard or reported alive, so it counts as confirmed. Just after a long
-     * pause of this process, such news may be stale, and marks the member as unconfirmed instead.
+     * Confirms the member with this boot id, because it was heard or reported alive. While this node {@link
+     * #isCatchingUp}, the news may be from before the pause, so the member becomes unconfirmed instead.
      */
     void heard(long now, long boot) {
         if (isCatchingUp(now)) {
@@ -44,8 +47,8 @@ final class UnconfirmedMembers {
     }
 
     /**
-     * Ends the doubt about all members that a long pause of this process has raised, because another member has the
-     * same member list. That counts only from 2 s after the pause, as the other member may have been paused too.
+     * Confirms all members, because another member has the same member list as this node. It does nothing in the first
+     * 2 s after a long pause of this process, because that member may have been paused too.
      */
     void sameViewElsewhere(long now) {
         if (now - since >= Timing.SETTLING) {

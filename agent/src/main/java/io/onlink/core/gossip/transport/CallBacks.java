@@ -19,10 +19,13 @@ import java.util.function.LongPredicate;
  * asks such a host to open the TCP connection itself. Only the gossip thread uses this class.
  */
 final class CallBacks {
-    /** For how many ns a TCP connection from a host behind NAT takes new frames. The NAT may change its address. */
+    /**
+     * For how many ns a TCP connection that a host behind NAT has opened is used for new frames. Later frames need a
+     * new connection, because the NAT may have changed the host's address.
+     */
     static final long USE = TimeUnit.SECONDS.toNanos(2);
 
-    /** How many times a host behind NAT is asked to open a TCP connection. That takes 5 s, enough for a busy host. */
+    /** How many times, 500 ms apart, a host behind NAT is asked to connect. Even a busy host reacts in those 5 s. */
     private static final int CALLS = 10;
 
     private static final long BETWEEN_CALLS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -86,7 +89,7 @@ final class CallBacks {
         var unused = EventLoops.schedule(transport.loop(), BETWEEN_CALLS, () -> call(to, frames, left - 1));
     }
 
-    /** Remembers a TCP connection that a member has opened, and sends over it the long frames that wait for it. */
+    /** Remembers the TCP connection that a member has opened, and sends over it the frames queued for that member. */
     void accept(Session from, Channel stream) {
         Accepted open = new Accepted(stream, System.nanoTime());
         accepted.put(from.boot(), open);

@@ -24,7 +24,7 @@ final class ConnectionLimits {
     /** The most authenticated inbound TCP connections, one per member. Beyond it, the oldest is closed. */
     static final int MAX_MEMBERS = 512;
 
-    /** The most bytes of partly received packets on all inbound TCP connections. Buffers may be twice as large. */
+    /** The most bytes of partly received packets on all inbound TCP connections. They may take twice that memory. */
     static final int MAX_INCOMPLETE_BYTES = 4 << 20;
 
     /**

@@ -60,7 +60,10 @@ record GossipPort(Ipv4 bind, int port) {
         return root == null ? " (timed out)" : " (" + root.getMessage() + ")";
     }
 
-    /** Returns whether this host has the bind address. It tries to bind it, as error texts depend on the locale. */
+    /**
+     * Returns whether this host has the address {@code bind}, by binding any free port there. The text of the failed
+     * bind's exception cannot tell that, because it depends on the locale.
+     */
     private boolean isOwnAddress() {
         try (DatagramSocket anyPort = new DatagramSocket(Sockets.address(bind, 0))) {
             return anyPort.isBound();

@@ -110,7 +110,7 @@ final class GossipSocket implements NioIoHandle {
         backlog = 0;
     }
 
-    /** Returns for how many ns the gossip thread has handled datagrams without a break, a measure of overload. */
+    /** Returns the ns spent so far on the current batch of datagrams, or 0 outside one. A long time shows overload. */
     long backlog() {
         return backlog;
     }

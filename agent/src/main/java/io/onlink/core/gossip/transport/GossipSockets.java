@@ -49,7 +49,10 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         /** Notes that a SWIM message has come from this address and boot id directly, not on a detour. */
         default void heard(Contact from) {}
 
-        /** Handles a request in which the sender, possibly no member, asks which source address this host sees. */
+        /**
+         * Handles a {@link FrameType#WHERE} frame, in which the sender asks from which address its packets arrive.
+         * {@code from} has that address, and {@code payload} is the frame's content. The sender need not be a member.
+         */
         default void asked(Contact from, byte[] payload) {}
     }
 
@@ -80,7 +83,7 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         return stats.unknownKeys.retired;
     }
 
-    /** Returns this run's node key pair and the secret that proves its leave, if the settings have them. */
+    /** Returns the node key pair and this run's leave token, or empty if this run has no node key. */
     public Optional<RunKeys> keys() {
         return keys;
     }
@@ -118,7 +121,10 @@ public final class GossipSockets implements GossipIo, GossipKeys {
         transport.send(to, Frame.oneWay(type, payload), lost -> {});
     }
 
-    /** Returns a datagram that gossip ignores. A feature can send it to a peer's open gossip port to test a path. */
+    /**
+     * Returns the content of a datagram that gossip ignores. A feature sends it to a peer's gossip port, which is known
+     * to be open, to test whether the peer's kernel accepts a new key.
+     */
     public static byte[] keyTest() {
         return Transport.KEY_TEST.clone();
     }
