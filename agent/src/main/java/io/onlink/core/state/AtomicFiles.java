@@ -82,7 +82,10 @@ public final class AtomicFiles {
         }
     }
 
-    /** Creates the directory unless it exists. It may be a symbolic link, for which createDirectories fails before Java 17.0.14. */
+    /**
+     * Creates the directory and its parents unless it exists. Unlike {@link Files#createDirectories} before Java
+     * 17.0.14, it accepts a symbolic link to a directory.
+     */
     public static void makeDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
@@ -90,8 +93,8 @@ public final class AtomicFiles {
     }
 
     /**
-     * Sets a new file's permissions. If root owns the file, it goes to the directory's owner, so that the agent can use
-     * it. That owner can swap the file for a symbolic link at any time, so no call here follows one.
+     * Sets a new file's permissions. If root owns the file, gives it to the directory's owner, so that the agent can
+     * use it. Follows no symbolic link, because the directory's owner could put one in the file's place at any time.
      */
     static void setAccess(Path fresh, Set<PosixFilePermission> permissions) throws IOException {
         PosixFileAttributeView file =
@@ -110,7 +113,7 @@ public final class AtomicFiles {
         }
     }
 
-    /** Deletes the temporary file of a failed write, because the disk may be full. */
+    /** Deletes the temporary file of the write that has failed with {@code why}, to free its disk space. */
     private static void remove(Path fresh, IOException why) {
         try {
             Files.deleteIfExists(fresh);

@@ -31,22 +31,25 @@ public final class FactsFile {
     public enum Fact {
         /** A hash of machine id and node IP at the last start. It shows whether the state is from another host. */
         MACHINE,
-        /** The network interfaces that have had the node IP. Behind shared NAT, the next start prefers them. */
+        /** The network interfaces that have had the node IP. Behind shared NAT, a start seeks it on them first. */
         CARD,
         /** Two values: a node IP, and the public address that was found for this host while it had that IP. */
         PUBLIC_IP,
         /** The seeds that {@code onlink join} has taken from an invitation, kept until a member has answered. */
         SEED,
         /**
-         * Identifies the mesh that this host has left, by a hash of the seeds with each mesh key. If the next start
-         * matches none of the hashes, it joins another mesh, and deletes the rejoin targets.
+         * Identifies the mesh that this host has left. Each value is a hash of one mesh key and the seeds. If no value
+         * matches at the next start, the host is joining another mesh, so the agent deletes the old rejoin targets.
          */
         LEFT,
         /** The fingerprint of the key from {@code onlink init}. It tells the first start that the mesh is new. */
         NEW_KEY,
         /** Why the agent's last run reached no member, as a text that commands show while the agent is stopped. */
         ALONE,
-        /** The tunnel's name while this host takes over another program's IPIP mesh, until the packet guard is on. */
+        /**
+         * The tunnel's name, set while this host takes over another program's IPIP mesh with the packet guard off. It
+         * lets the agent remind the user, also after a restart, to turn the guard on.
+         */
         TAKEOVER
     }
 
@@ -99,7 +102,10 @@ public final class FactsFile {
         state.now(FILE, directory -> write(fact, values));
     }
 
-    /** Replaces the fact's values in the file only, on the calling thread. Returns when they are on the disk. */
+    /**
+     * Stores the fact's values for the agent's next start, and waits for the disk. {@link #get} does not see the new
+     * values; use {@link #keep} for that.
+     */
     public void write(Fact fact, List<?> values) throws IOException {
         FILE.write(state.path(), ListFile.encode(FILE.fileName(), with(read(), fact, values)));
     }
@@ -121,8 +127,8 @@ public final class FactsFile {
     }
 
     /**
-     * Returns a hash of the node IP and the id in the file {@code machineId} (see machine-id(5)), to recognize a cloned
-     * host. Returns none without an id: images have an empty file, or the word "uninitialized".
+     * Returns the value for {@link Fact#MACHINE}: one hash of the node IP and the id in the file {@code machineId} (see
+     * machine-id(5)). The list is empty without an id: a disk image has an empty file, or the word "uninitialized".
      */
     public static List<String> machine(Path machineId, Ipv4 nodeIp) {
         try {

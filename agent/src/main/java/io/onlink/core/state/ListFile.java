@@ -85,8 +85,8 @@ public final class ListFile<T> {
     }
 
     /**
-     * Reads the file {@code access}: the command-line flags from which the firewall rules for this host's subnets can
-     * be restored at boot, even if the configuration has a mistake.
+     * Reads the file {@code access}: the settings that this host's access rules need, as command-line flags. With this
+     * copy, the rules can be restored at boot even if the configuration has a mistake.
      */
     public static ListFile<String> access(StateDirectory state) {
         return new ListFile<>(state, StateFile.ACCESS, line -> line);
@@ -113,7 +113,7 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.TOKENS, parser);
     }
 
-    /** Reads the file {@code drained}: the services whose instances here {@code onlink drain} has withdrawn. */
+    /** Reads the file {@code drained}: the services that {@code onlink drain} has withdrawn on this host. */
     public static ListFile<String> drained(StateDirectory state) {
         return new ListFile<>(state, StateFile.DRAINED, line -> line);
     }

@@ -14,11 +14,17 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state file {@code node-key}: this host's private node key and name. A renamed clone makes its own key. */
+/**
+ * The state file {@code node-key}: this host's private node key, and the host name for which it was made. A clone of
+ * the host has another name, so it ignores the copied key and makes its own.
+ */
 public final class NodeKeyFile {
     private static final StateFile FILE = StateFile.NODE_KEY;
 
-    /** Holds a renamed host's key until the agent starts with it, so a start under a wrong name destroys no key. */
+    /**
+     * The file for the new key after the host's name has changed. It replaces {@code node-key} only after a successful
+     * start, so a start under a wrong name does not destroy the old key.
+     */
     private static final StateFile NEXT = StateFile.NODE_KEY_NEXT;
 
     private static final int MAX_BYTES = 1024;
@@ -56,7 +62,10 @@ public final class NodeKeyFile {
         }
     }
 
-    /** Call after a successful start. If {@code key} was made for a new host name, it replaces the old node key. */
+    /**
+     * Makes {@code key} the stored node key, if {@link #readOrCreate} has created it for the new host name {@code
+     * name}. The old key is then lost, so call this only after a successful start.
+     */
     public static void settle(StateDirectory state, String name, NodeKey key) {
         state.now(() -> {
             if (next(state.path(), name).filter(next -> next.key().equals(key)).isPresent()) {
@@ -74,7 +83,7 @@ public final class NodeKeyFile {
         return keys;
     }
 
-    /** Returns the node key if it is stored under this host name. Throws also if the file is damaged. */
+    /** Returns the node key; empty unless it is stored under this host name. A damaged file causes an exception. */
     public static Optional<NodeKeyPair> read(Path directory, String name) throws IOException {
         return readFile(FILE, directory, name::equals);
     }

@@ -27,8 +27,8 @@ public final class NodeStateFile {
     private static final int MAX_BYTES = 4096;
 
     /**
-     * The file for the claim's IPv6 subnets. If the file {@code seniority} had them, an agent of version 0.1.0 would
-     * lose its seniority.
+     * The claim's IPv6 subnets have their own file. After a downgrade to version 0.1.0, the agent could not use a file
+     * {@code seniority} that had them, and would lose its seniority.
      */
     private static final StateFile IPV6_FILE = StateFile.SENIORITY6;
 
@@ -74,7 +74,7 @@ public final class NodeStateFile {
         return read(StateFile.SENIORITY).split(" ", 2)[0];
     }
 
-    /** The subnets of this node's last claim; empty if there was none, or if it has left the mesh. */
+    /** Returns the subnets of this node's last claim; empty if it has made none, or has given them up. */
     public List<Prefix> subnets() {
         return subnets(false);
     }
@@ -92,7 +92,10 @@ public final class NodeStateFile {
         return new NodeStateFile(directory, new NodeName("any")).subnets(true);
     }
 
-    /** Returns the file's subnets; none if its seniority is not {@code rank}, as it is then from an older claim. */
+    /**
+     * Returns the subnets of the claim in this file. Returns none if the claim is outdated, because its seniority is
+     * not {@code rank}. Unless {@code anyName} is true, a claim under another node name also yields none.
+     */
     private List<Prefix> subnets(StateFile file, String rank, boolean anyName) {
         String[] words = read(file).split(" ", -1);
         if (words.length != 3 || !words[0].equals(rank) || !(anyName || words[2].equals(node))) {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code view}: the peers of the last run. A host that starts while no other host answers routes to them.
+ * The file {@code view}: the peers of the last run. If no other host answers at a start, these peers get routes.
  *
  * <p>The file is in {@link ChecksummedFormat}. It has the number of peers (4 bytes), then for each peer the length of
  * its advertisement (2 bytes) and the advertisement as in gossip. Numbers are in network order.
@@ -37,7 +37,7 @@ public final class PeerCacheFile {
     private final StateDirectory state;
     private @Nullable List<Advertisement> kept;
 
-    /** The bytes of each advertisement in the last write, to save encoding it again. Only the writer uses this. */
+    /** Caches the encoded advertisements from one write to the next. Only the thread that writes the file uses it. */
     private IdentityHashMap<Advertisement, byte[]> written = new IdentityHashMap<>();
 
     public PeerCacheFile(StateDirectory state) {
@@ -47,7 +47,7 @@ public final class PeerCacheFile {
     /**
      * Saves the peers' advertisements soon, if they have changed, and returns at once. Only one thread may call this.
      *
-     * <p>If a peer is gone, the write begins at once. Otherwise a run after a crash would restore that peer's routes.
+     * <p>If the list has lost a peer, the write begins at once, so that a start after a crash does not route to it.
      */
     public void keep(List<Advertisement> list) {
         List<Advertisement> before = kept;

@@ -62,7 +62,7 @@ public final class StateDirectory implements AutoCloseable {
         this.retry = retry;
     }
 
-    /** Opens the state directory for an agent, which writes in the background. Close it. It need not exist yet. */
+    /** Opens the state directory, which need not exist, for an agent's background writes. The caller must close it. */
     public static StateDirectory ofAgent(Path path) {
         return new StateDirectory(path, true, RETRY);
     }
@@ -113,8 +113,9 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Runs these writes of state files after all earlier ones, and waits for one second at most, or not at all while
-     * the disk hangs. A failed write is not repeated, because {@code onlink join} may write the same files meanwhile.
+     * Runs a task that writes state files by {@link #attempt}, after all queued writes. Waits for one second at most,
+     * and not at all while the disk hangs. There is no retry, which could overwrite a newer file of {@code onlink
+     * join}.
      */
     void now(Runnable attempts) {
         if (!background) {
@@ -208,8 +209,8 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Gives the delayed writes two seconds, and drops those that remain. Urgent writes that are already queued still
-     * finish when a frozen disk thaws, because the process may go on with another run.
+     * Runs the delayed writes, waits for two seconds at most, and drops those that remain. Writes that {@link #now} has
+     * queued are not dropped, because the agent may restart within this process and need them.
      */
     @Override
     public void close() {

@@ -33,7 +33,7 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
         }
     }
 
-    /** Returns the mesh keys to use: those of the user's key file, with each rotated key swapped for the new ones. */
+    /** Returns the mesh keys to use: those of the user's key {@code file}, with {@link #keys} for any replaced key. */
     public Keyring over(Keyring file) {
         return file.fingerprints().stream().noneMatch(replaced::contains)
                 ? file
@@ -45,8 +45,9 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
     }
 
     /**
-     * Returns a copy with which the agent uses exactly the mesh keys {@code next}, although the user's key file has the
-     * keys {@code file}. A key that is in both, and is not the file's first, can still be deleted there by hand.
+     * Returns a copy that makes the agent use the mesh keys {@code next} in place of those in the user's key {@code
+     * file}. It marks the file's first key and all keys outside {@code next} as replaced. The file's other keys are not
+     * marked, so the user can still remove them by editing the file.
      */
     public StoredKeys with(List<MeshKey> next, Keyring file) {
         Set<String> all = new LinkedHashSet<>(replaced);
@@ -63,7 +64,7 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
         return new StoredKeys(keys, replaced, step);
     }
 
-    /** Returns the fingerprints of the mesh keys that rotations have replaced, and that are not in use any more. */
+    /** Returns the fingerprints of the replaced mesh keys that are out of use. {@code file} is the user's key file. */
     public List<String> retired(Keyring file) {
         List<String> current = over(file).fingerprints();
         return replaced.stream().filter(one -> !current.contains(one)).toList();

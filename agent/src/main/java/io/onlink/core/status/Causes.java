@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Says which error explains which other problems. Status, doctor and the log then show only the cause. The order is
- * that of a packet's needs: this host's link and address, its claim, seeds and peers, and the paths to them. A cause
- * that is about one peer explains only problems about that peer.
+ * Says which error explains which other problems. Status, doctor and the log then show only the cause. A cause that is
+ * about one peer explains only problems about that peer.
+ *
+ * <p>A fault explains faults in what depends on it. Paths depend on the contact with seeds and peers, that contact on
+ * this host's claim, and the claim on its link and address.
  */
 final class Causes {
     /** The problems that arise when this host does not hear other agents. A lost or duplicate node IP hides them. */

@@ -103,7 +103,7 @@ public enum Code {
     LOSSY(Doctor.PASSES, "", "many probes are lost"),
     BLACK_HOLE(Doctor.PASSES, "", "large packets are lost without an ICMP error");
 
-    /** Whether an error makes {@code onlink doctor} fail. It does if it is surely local, and can block the mesh. */
+    /** Whether an error makes {@code onlink doctor} fail: only if it is surely this host's, and can block the mesh. */
     private enum Doctor {
         FAILS,
         PASSES
@@ -129,7 +129,7 @@ public enum Code {
         };
     }
 
-    /** Returns the label, such as "seeds", of the line that repeats this problem in the status; empty for none. */
+    /** Returns the label, such as "seeds", under which the status page prints such a problem; empty if it has none. */
     public String line() {
         return line;
     }
@@ -138,7 +138,10 @@ public enum Code {
         return meaning;
     }
 
-    /** Returns the codes of the errors that explain and hide this problem, if about this host or the same peer. */
+    /**
+     * Returns the codes of the errors that can cause this kind of problem. Such an error hides the problem from the
+     * user, if the error is about this host or about the same peer as the problem.
+     */
     public Set<Code> causes() {
         return Causes.of(this);
     }
@@ -149,8 +152,8 @@ public enum Code {
     }
 
     /**
-     * Returns whether the checks of this host's firewall, routes and sysctls find this kind of problem. The metric
-     * {@code onlink_host_obstacles} counts these problems.
+     * Returns whether this code stands for something on this host that blocks packets, such as a firewall rule, a route
+     * or a sysctl. The metric {@code onlink_host_obstacles} counts these problems.
      */
     public boolean isObstacle() {
         return line.equals("host");

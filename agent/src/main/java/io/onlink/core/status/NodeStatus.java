@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param refused the claims that get no route
  * @param unrouted the peers' subnets that have no route, each with the reason as a text for users
  * @param problems all problems, including those that another problem explains
+ * @param facts the lines of information that the agent's parts add to {@code onlink status}
  * @param notProbing why no peer is probed; empty if peers are probed
  */
 public record NodeStatus(
@@ -149,7 +150,7 @@ public record NodeStatus(
         private boolean errorsOnly;
         private String notProbing = "the agent is starting";
 
-        /** Begins a status. {@code thorough} says that a person asks, so details are worth a read of the kernel. */
+        /** Begins a status. A {@code thorough} one is for a person, and has details that are read from the kernel. */
         public Builder(Self self, boolean thorough) {
             this.self = self;
             this.thorough = thorough;
@@ -169,7 +170,10 @@ public record NodeStatus(
             return this;
         }
 
-        /** Returns whether to report the packet guard's drops, the only error that needs a read of the kernel. */
+        /**
+         * Returns whether the packet guard should read its drop counters from the kernel, and report drops. A thorough
+         * status needs them, and so does one with {@link #errorsOnly()}, because drops can be an error.
+         */
         public boolean wantsDrops() {
             return thorough || errorsOnly;
         }
@@ -196,8 +200,8 @@ public record NodeStatus(
         }
 
         /**
-         * Sets the peers to list, whether gossip has learned all members, and what is known about each silent peer. The
-         * status omits the routes, paths and encryption that are added for any other node.
+         * Sets the peers to list, whether gossip has learned all members, and what is known about each silent peer.
+         * Routes, paths and encryption appear in the status only for these peers.
          */
         public void view(PeerView peers, boolean complete, Map<NodeName, Silence> silent) {
             view = peers;

@@ -7,7 +7,8 @@ import java.util.Locale;
  * Whether the traffic with one peer is encrypted.
  *
  * @param detail tells users why the traffic is not encrypted, and what to do; may be empty if it is encrypted
- * @param since start of the encryption in seconds since 1970, or 0. After a restart, the time of the key then in use
+ * @param since when the encryption began, in seconds since 1970; 0 if it is not encrypted. An agent that has restarted
+ *     knows only when the key that it found in use was installed, and gives that time
  * @param sendsEsp whether packets to the peer leave as ESP
  * @param hasKeys whether the kernel has a key for sending, in use or not
  */

@@ -12,7 +12,7 @@ public enum PathVerdict {
     BLACK_HOLE,
     /** Tunnel packets pass between this host and the peer in one direction only. */
     ONE_WAY,
-    /** Gossip considers the peer alive, but no packet passes through the tunnel. */
+    /** Gossip hears the peer, but no tunnel packet passes. Named after IPIP's protocol, but used for any carrier. */
     PROTOCOL_4_DROPPED,
     /** No packet passes between the two hosts, and gossip hears of the peer only through other hosts. */
     INDIRECT_ONLY,

@@ -20,15 +20,18 @@ import java.util.stream.Stream;
  * @param command a complete shell command for this host that fixes it; empty if a person has to decide
  */
 public record Problem(Code code, boolean isNote, String subject, String text, String advice, String command) {
-    /** Advice for a host with a wrong mesh key. Inviting it again helps only if a rotation has retired its key. */
+    /**
+     * The advice for a host with a wrong mesh key, if a user has changed the key by hand. A new invitation helps only
+     * if a rotation has retired the host's key.
+     */
     public static final String COPY_KEY =
             "After a key change by hand, run 'onlink key save' on a member and copy its key file";
 
-    /** A sentence to append to the advice to run a command on the authority's host, in case that host is lost. */
+    /** Says what to do if the authority's host is lost. Append it to any advice to run a command on that host. */
     public static final String LOST_AUTHORITY =
             ". If the authority's host is lost, first restore its backup on a member; see docs/backups.md";
 
-    /** The reason, in a warning to the user, why the others are not told of a leave: no member is heard. */
+    /** The reason for {@link #untold} if a host cannot announce its leave because its agent hears no member. */
     public static final String HEARS_NO_MEMBER = "the agent hears none of them";
 
     private static final int MAX_NAMED = 5;
@@ -41,14 +44,15 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
         command = printable(command);
     }
 
-    /** Returns the quoted command, for advice texts, that invites the host at this address to a mesh without grants. */
+    /** Returns the shell command, in quotes, that invites the host at this address. Only for a mesh without grants. */
     public static String invite(Object host) {
         return "'onlink invite | ssh root@" + host + " onlink join'";
     }
 
     /**
-     * Returns advice on how and where to invite a host that the mesh keeps out. The user must fill in the host's
-     * address: the command sends the mesh key, and the source address of a rejected packet could be forged.
+     * Returns advice on how and where to invite a host that the mesh keeps out. {@code grants} says whether the mesh
+     * uses grants. The user must fill in the host's address: the command sends the mesh key, and the source address of
+     * a rejected packet could be forged.
      */
     public static String inviteAny(boolean grants) {
         return grants
@@ -82,7 +86,10 @@ public record Problem(Code code, boolean isNote, String subject, String text, St
                 : hosts.stream().map(Object::toString).collect(Collectors.joining(" ", "onlink forget ", ""));
     }
 
-    /** Returns the warning that the host {@code self} leaves without telling the mesh, and how to repair that. */
+    /**
+     * Returns the warning that the host {@code self} leaves without telling the mesh, for this reason. It advises
+     * {@code onlink forget}: on the authority's host if the mesh has grants, and otherwise on any member.
+     */
     public static String untold(Object self, String reason, boolean hasGrants) {
         return "warning: the other hosts are not told that " + self + " leaves: " + reason
                 + "\nThey expect it back. If it leaves for good, run this on "

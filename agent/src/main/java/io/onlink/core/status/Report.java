@@ -37,7 +37,7 @@ public record Report(
         String relayed) {
     public static final int MAX_PATHS = 64;
 
-    /** The name under which a report's settings list the node's join tokens: "ID GROUP" for each, with commas. */
+    /** The key in {@link #settings} for the node's join tokens. Its value has "ID GROUP" for each, with commas. */
     public static final String TOKENS = "join tokens";
 
     /** The most characters that a report has for the text of a problem, a path or a setting. The rest is cut off. */
@@ -90,7 +90,10 @@ public record Report(
         }
     }
 
-    /** Summarizes a node's status as a report. With over {@code maxPaths} paths, it lists only faulty ones. */
+    /**
+     * Summarizes a node's status as a report, with these {@link #settings}. If the node has more than {@code maxPaths}
+     * paths, the report lists only faulty ones, up to that number.
+     */
     public static Report of(NodeStatus status, Map<String, String> settings, int maxPaths) {
         Map<String, PeerPath> paths = new TreeMap<>();
         status.peers().forEach(peer -> paths.put(peer.peer().name().text(), PeerPath.of(peer)));

@@ -54,8 +54,8 @@ public final class PeerLinks {
     }
 
     /**
-     * Returns the name of the peer's own link for the carrier with this letter, such as {@code ol-g-web1} for GRE. If
-     * two peers would get the same name, it has the node IP in hexadecimal instead: {@code ol-g_c0000207}.
+     * Returns the name of a link to this peer alone, such as {@code ol-g-web1}. {@code carrier} is the letter in it,
+     * here g for GRE. If two peers would get the same name, it has the node IP in hex: {@code ol-g_c0000207}.
      */
     public String name(char carrier, Peer peer) {
         if (shared == null) {
@@ -72,8 +72,9 @@ public final class PeerLinks {
     }
 
     /**
-     * The name of a peer's link, such as {@code ol-g-web1}. A node name of more than ten characters, or with a dot,
-     * becomes the last four characters of its first label and a hash: {@code ol-g-er17-0k3xq}.
+     * Returns what {@link #name} returns unless names collide, such as {@code ol-g-web1} for the {@code carrier} g
+     * (GRE) and the peer web1. A node name of more than ten characters, or with a dot, becomes the last four characters
+     * of its first label and a hash: {@code ol-g-er17-0k3xq}.
      */
     public static String usualName(char carrier, NodeName peer) {
         String name = peer.text();
@@ -96,14 +97,14 @@ public final class PeerLinks {
     }
 
     /**
-     * Returns whether an installed route uses the link that the carrier with this letter has for this peer alone. Most
-     * meshes route through no such link, and then the link's name is not computed.
+     * Returns whether an installed route uses this peer's own link, such as {@code ol-g-web1} for the {@code carrier} g
+     * (GRE). In most meshes no route uses any peer's own link, so that cheap test comes first.
      */
     public boolean isRouted(char carrier, Peer peer) {
         return routesToPeerLinks && isRouted(name(carrier, peer));
     }
 
-    /** Returns the peer's entry on this WireGuard link, if an installed route leads to it, in use or not. */
+    /** Returns the peer's entry on this WireGuard link, with its route. A route that only probes use counts too. */
     public Optional<Installed> installed(String link, Peer peer) {
         Map<Ip, Installed> onLink = wireGuard().get(link);
         return onLink == null

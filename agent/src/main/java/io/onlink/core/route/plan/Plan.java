@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *
  * @param peers the ways to each peer, with one entry for each address family, IPv4 first
  * @param devices the links that the ways need, each with its carrier
+ * @param kept the agent's routes, links and ports that are still in the kernel, and so still need protection
  * @param unreachable the prefixes that get a route of type {@code unreachable}, to keep them off the default route
  * @param guardRules what the packet guard has to check besides plain IPIP on the tunnel
  */
@@ -45,7 +46,7 @@ public record Plan(
      * @param ways the best way first; none if this node has no subnet of that family
      */
     public record Candidates(Peer peer, List<Way> ways) {
-        /** Returns the underlay addresses that the peer's packets may come from. It may send by any of the ways. */
+        /** Returns the underlay addresses from which the peer may send: those of all ways, or else its node IP. */
         public List<Ipv4> endpoints() {
             return switch (ways.size()) {
                 case 0 -> List.of(peer.nodeIp());
@@ -55,7 +56,7 @@ public record Plan(
         }
     }
 
-    /** The agent's routes, links and UDP ports in the kernel. Wanted or not, protections must cover them. */
+    /** The agent's routes, links and UDP ports now in the kernel. Even obsolete ones need protection until deleted. */
     public record Leftovers(List<Route> routes, List<Device> devices, Set<Integer> ports) {
         static Leftovers of(Dump dump) {
             return new Leftovers(dump.table().all(), dump.devices(), dump.udpPorts());
@@ -107,15 +108,15 @@ public record Plan(
                 .hops(this, dump, dump.link(settings.tunnel()).map(Link::mtu).orElse(0));
     }
 
-    /** Returns a copy that also covers the routes, links and ports in this kernel dump, with guard rules. */
+    /** Returns a copy that takes its {@link Leftovers} from this dump of the kernel, and has guard rules to match. */
     public Plan over(Dump dump, Carriers carriers) {
         Plan plan = new Plan(peers, devices, Leftovers.of(dump), unreachable, Set.of());
         return new Plan(peers, devices, plan.kept, unreachable, carriers.guardRules(plan));
     }
 
     /**
-     * Returns a copy in which only these installed routes still need protection. The rules for the packet guard stay,
-     * because a peer may still send by the old way.
+     * Returns a copy whose {@link Leftovers} have only these routes, so that other installed routes lose their
+     * protection. The guard rules stay, because a peer may still send by a way that this host has stopped using.
      */
     public Plan keeping(List<Route> routes) {
         return new Plan(peers, devices, new Leftovers(routes, kept.devices, kept.ports), unreachable, guardRules);

@@ -16,8 +16,8 @@ public interface ProbeResults {
     }
 
     /**
-     * Returns whether only the tunnel can reach the peer (relay, shared NAT), and no probe has been answered since it
-     * got routes. A failed liveness probe then does not show that its host is dead.
+     * Returns true if the peer has answered no probe since it got routes, and can be reached only through the tunnel
+     * (behind a relay or shared NAT). The tunnel may not work yet, so a failed liveness probe proves nothing.
      */
     default boolean isUntried(NodeName peer) {
         return false;

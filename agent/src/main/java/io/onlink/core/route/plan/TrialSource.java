@@ -15,7 +15,7 @@ import java.util.Optional;
  * these 128 addresses. They are used only with peers that advertise {@link Feature#TRIAL_SOURCES}.
  */
 public final class TrialSource {
-    /** The longest prefix of a subnet with trial sources. In a smaller subnet, a workload could get such an address. */
+    /** Smaller subnets than a /96 have no trial sources, because workloads could get their highest addresses. */
     private static final int LONGEST_SUBNET = 96;
 
     private static final int RANGE_LENGTH = 121;

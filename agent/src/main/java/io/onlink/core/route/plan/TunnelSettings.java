@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  *
  * @param tunnel name of the ipip link, such as tunl0
  * @param subnets this node's subnets in the order of the settings; links get addresses of the first of each family
- * @param nodeIp source address of outer packets. The link that has it is called the underlay
- * @param mtu of the tunnel in bytes, 0 to derive it from the underlay
+ * @param nodeIp source address of outer packets
+ * @param mtu of the tunnel in bytes, 0 to derive it from the link that has the node IP
  * @param bridge name of the bridge that gets the subnet's first address, empty for none
  * @param forwarding whether to enable {@code net.ipv4.ip_forward}
  */

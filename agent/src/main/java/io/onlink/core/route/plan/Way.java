@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * How a carrier reaches one peer.
  *
  * @param endpoint the underlay address that the packets go to, and that the peer's packets come from
+ * @param via the link and the form of the routes that use this way
  * @param device the link that has to be created for this way, if any
  * @param esp whether the packets should be encrypted with ESP; {@link Hop#encrypted} says whether they are
  * @param wireGuard the peer's WireGuard key and endpoint; present only if WireGuard encrypts the packets
@@ -31,7 +32,7 @@ public record Way(
      */
     public record Remote(WireGuardKey key, Optional<UdpEndpoint> endpoint, Optional<NodeName> relay) {}
 
-    /** Returns a way through a link that need not be created for this peer, such as the shared tunnel. */
+    /** Returns a way to this underlay address through a shared link, such as the tunnel, which {@code via} names. */
     public static Way of(Carrier carrier, Ipv4 endpoint, Via via) {
         return new Way(carrier, endpoint, via, Optional.empty(), false, Optional.empty());
     }
@@ -42,7 +43,10 @@ public record Way(
                 carrier, device.remote(), Via.peerLink(device.name()), Optional.of(device), false, Optional.empty());
     }
 
-    /** Returns a way through a WireGuard link. The route's {@code encap} has no effect, and only names the peer. */
+    /**
+     * Returns a way to the peer through the WireGuard link with this name. {@code nodeIp} is this host's. The route has
+     * both node IPs in its {@code encap} attribute. WireGuard ignores them; they only show whose route it is.
+     */
     public static Way through(Carrier carrier, String link, Ipv4 nodeIp, Peer peer, Remote remote) {
         return new Way(
                 carrier,
@@ -78,7 +82,7 @@ public record Way(
         return carrier.format().name();
     }
 
-    /** Returns a copy that asks for ESP encryption, unless the way uses WireGuard or has no outer header. */
+    /** Returns a copy that asks for ESP encryption, unless WireGuard encrypts this way or it has no tunnel. */
     Way withEsp() {
         return new Way(carrier, endpoint, via, device, takesEsp(), wireGuard);
     }
