@@ -29,7 +29,7 @@ final class DesiredTable {
     private DesiredTable() {}
 
     /**
-     * Returns the desired routes to the peers. Each way that is not in use gets standby routes, which only trials take.
+     * Returns the desired routes to the peers. Ways that are not in use get routes too, which only trials take.
      *
      * @param nexthops whether routes through the IPIP tunnel use nexthop objects
      */
@@ -60,9 +60,9 @@ final class DesiredTable {
     }
 
     /**
-     * Returns whether the peer's MTU is below its carrier's. Such a peer gets plain routes, because the kernel caches
-     * the MTU of each destination in the nexthop object for ten minutes, and prefers it to a lower MTU of the route
-     * ({@code ip_dst_mtu_maybe_forward} in include/net/ip.h).
+     * Returns whether the peer's path MTU is below its carrier's MTU. Such a peer gets no nexthop object. The kernel
+     * caches each destination's MTU in that object for ten minutes, and would ignore the route's lower MTU ({@code
+     * ip_dst_mtu_maybe_forward} in include/net/ip.h).
      */
     private static boolean hasLowerMtu(Hop hop) {
         return hop.peer().mtu() != 0 && hop.peer().mtu() < hop.maxMtu();

@@ -11,12 +11,12 @@ import io.onlink.linux.model.KernelException;
  * covered at all times. A {@link KernelException} ends the pass, and the next pass starts again.
  */
 public interface Protection {
-    /** Tells the protection about this host's current links. Called before each {@link #ensure}. */
+    /** Passes in this host's current links, for rules that depend on them. Called before each {@link #ensure}. */
     default void follow(Dump dump) {}
 
     /**
-     * Creates or repairs this protection in the kernel, at least for the existing routes. {@code installed} has those
-     * routes and no peers. Called before the tunnel is up, and before the bridge has an address.
+     * Creates or repairs this protection in the kernel, at least for the routes that the kernel has already. The plan
+     * {@code installed} lists only those routes. Called before the tunnel is up, and before the bridge has an address.
      */
     default void ensure(Plan installed) throws KernelException {}
 
@@ -29,7 +29,7 @@ public interface Protection {
      */
     default void narrow(Plan plan) throws KernelException {}
 
-    /** Returns whether this host relays for the peer at this tunnel address. Relaying needs a route to the peer. */
+    /** Returns whether this protection's rules relay packets for the peer that has this tunnel address. */
     default boolean forwardsFor(Ip address) {
         return false;
     }

@@ -44,7 +44,10 @@ public record ReconcileResult(
         failures = List.copyOf(failures);
     }
 
-    /** Returns whether the pass succeeded, apart from conflicting routes and single links that refuse to forward. */
+    /**
+     * Returns whether the tunnel is up and the kernel has accepted every change, with two exceptions: a conflicting
+     * route may have blocked ours, and enabling IP forwarding on a single link may have failed.
+     */
     public boolean good() {
         return tunnelUp
                 && failures.stream()

@@ -133,7 +133,7 @@ public final class Reconciler {
         return tunnelUp;
     }
 
-    /** Runs one pass as if nothing were known about the paths to the peers. The pass deletes no unused tunnel link. */
+    /** Runs one pass as the overload does, but without facts about paths, and without deleting unused tunnel links. */
     public ReconcileResult reconcile(Function<Dump, PeerView> admit, Predicate<Prefix> mayDelete)
             throws KernelException {
         return reconcile(admit, mayDelete, PathFacts.NONE, OptionalLong.empty());
@@ -215,7 +215,7 @@ public final class Reconciler {
         private final List<Change> applied = new ArrayList<>();
         private final List<Failure> failures = new ArrayList<>();
 
-        /** The kernel's links and routes as last read. A change of links needs a new dump, for their indexes. */
+        /** The kernel's links and routes as last read. They are read again after links have changed. */
         private Dump dump = readKernel();
 
         private PeerView view = PeerView.EMPTY;
@@ -372,7 +372,7 @@ public final class Reconciler {
             }
         }
 
-        /** Removes each {@link Protection} from hosts that are not peers and have no route in {@code leftOver}. */
+        /** Removes each {@link Protection} from hosts that are not peers, unless a {@code leftOver} route needs it. */
         void unprotectFormerPeers(List<Route> leftOver) throws KernelException {
             plan = plan.keeping(leftOver);
             for (int i = protections.size() - 1; i >= 0; i--) {

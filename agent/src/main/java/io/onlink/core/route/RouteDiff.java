@@ -85,8 +85,8 @@ public final class RouteDiff {
     /**
      * Appends the changes that turn the installed routes {@code found} for one destination into the route {@code want}.
      * Several can exist if they differ in metric, tos or gateway. Surplus routes are deleted first, because one may
-     * have the kernel's key of the desired route. A route that another program has altered is deleted, because a
-     * replacement would miss it if its key differs.
+     * collide with {@code want} in the kernel. A route that another program has altered is deleted, not replaced: the
+     * kernel finds the route to replace by fields such as the metric, which may have changed.
      */
     private static void replace(List<Route> found, Route want, List<Change> changes) {
         Optional<Route> keep = found.stream()
@@ -103,7 +103,7 @@ public final class RouteDiff {
         }
     }
 
-    /** Returns whether the installed route equals the desired one, ignoring the gateway of a nexthop object. */
+    /** Returns whether the installed route can stay as it is. If it uses a nexthop object, its gateway may differ. */
     private static boolean matches(Route have, Route want) {
         return have.equals(want)
                 || (have.intact()

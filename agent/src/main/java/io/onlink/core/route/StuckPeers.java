@@ -30,7 +30,10 @@ final class StuckPeers {
     /** The wait between re-creations of a failing WireGuard peer doubles up to this: its path may never open. */
     private static final long LONGEST = TimeUnit.MINUTES.toNanos(5);
 
-    /** The wait until a failing WireGuard peer is re-created. It restarts if its count of received bytes changes. */
+    /**
+     * The timer that re-creates a failing WireGuard peer {@code nanos} after {@code since}. It restarts when the
+     * kernel's count of bytes from that peer differs from {@code received}.
+     */
     private record Wait(long since, long nanos, long received) {}
 
     private Map<Change.DeleteWireGuardPeer, Wait> waits = Map.of();

@@ -82,7 +82,7 @@ public interface UnreachableRoutes {
                 .toList();
     }
 
-    /** Returns the route changes after which packets are discarded silently for exactly the desired destinations. */
+    /** Returns the changes that add and delete {@link Sinks}: routes that discard packets without an ICMP error. */
     static List<Change> changesOfSinks(Dump dump, Set<Prefix> desired) {
         Sinks installed = dump.table().sinks();
         List<Change> changes = new ArrayList<>();
@@ -100,9 +100,9 @@ public interface UnreachableRoutes {
     }
 
     /**
-     * Returns whether the failure is about an unreachable route and can be ignored: another program has the same IPv6
-     * route (IPv6 ignores that the protocols differ), the kernel has no IPv6, or the route of {@link Sinks} that leads
-     * into the tunnel exists already.
+     * Returns whether the failure is a refused unreachable route that can be ignored. For IPv6, the kernel may lack
+     * IPv6, or another program may have the same route (IPv6 does not tell routes apart by protocol). For IPv4, the
+     * route of {@link Sinks} that leads into the tunnel may exist already.
      */
     static boolean isHarmless(Failure failure) {
         return failure.change() instanceof Change.SetUnreachable route

@@ -28,7 +28,7 @@ final class WireGuardPlan {
     /**
      * The changes that delete unused WireGuard peers, by urgency.
      *
-     * @param now to apply at once, for nodes that have left the mesh or no longer own one of their allowed IPs
+     * @param now to apply at once: the node has left the mesh, or has lost a subnet that its WireGuard peer allows
      * @param later to apply after a delay, for members that may still send through WireGuard
      */
     record Deletions(List<Change> now, List<Change> later) {}
@@ -87,8 +87,10 @@ final class WireGuardPlan {
     }
 
     /**
-     * Returns whether a WireGuard peer keeps the endpoint that the kernel has learned from its packets, which may be a
-     * NAT gateway. That is so once a route to the peer has the wanted endpoint's address as its gateway.
+     * Returns whether the installed WireGuard peer {@code there} keeps its endpoint, which the kernel may have learned
+     * from packets through a NAT gateway. It does if an installed route shows that the peer's node IP has not changed.
+     *
+     * @param nodeIps the gateway of each installed route on this link, by destination
      */
     private static boolean keepsEndpoint(WireGuardPeer there, WireGuardPeer wanted, Map<Prefix, Ipv4> nodeIps) {
         return there.endpoint().isPresent()

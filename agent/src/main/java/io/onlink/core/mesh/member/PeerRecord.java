@@ -35,7 +35,7 @@ abstract sealed class PeerRecord {
         /** When gossip stopped hearing the peer's agent, in monotonic nanoseconds. */
         final long silentSince;
 
-        /** When the hold began, which limits how long the routes stay, in nanoseconds; empty if no limit applies. */
+        /** When the peer's hold began, in nanoseconds; empty while its routes stay without a time limit. */
         OptionalLong holdSince = OptionalLong.empty();
 
         /** True if the peer's host has answered through the tunnel since gossip stopped hearing its agent. */
@@ -65,24 +65,24 @@ abstract sealed class PeerRecord {
         abstract Advertisement ask(long turn, long now);
     }
 
-    /** Gossip no longer hears the agent of a silent peer, but this host still routes to that peer. */
+    /** A silent peer: gossip does not hear its agent, but this host still routes to it. */
     static final class Silent extends Unheard {
         /** Why this host keeps its routes to the silent peer, according to the last liveness probe. */
         Silence silence = Silence.ASKED;
 
-        /** When the peer's host last answered a liveness probe, or else fell silent, in monotonic nanoseconds. */
+        /** When the peer's host last answered a liveness probe, in nanoseconds; at first, when it fell silent. */
         long answeredAt;
 
         /** When the liveness probe that awaits its result was sent, in nanoseconds; empty if there is none. */
         OptionalLong askedAt = OptionalLong.empty();
 
-        /** True if the peer is a LAN's gateway and has not answered in time, so that a standby should take over. */
+        /** True if the peer is a gateway that answers a liveness probe late or never, so a standby takes over. */
         boolean yields;
 
-        /** True if the peer was loaded from disk at the agent's start, and has not answered since. */
+        /** True if the peer was loaded from disk at the agent's start, and has answered no liveness probe since. */
         boolean cached;
 
-        /** True if the peer has been absent, so that another host may have taken its subnet meanwhile. */
+        /** True if the peer was absent before it became silent again. Another host may have taken its subnet. */
         private boolean wasAbsent;
 
         /**
@@ -123,8 +123,8 @@ abstract sealed class PeerRecord {
         }
 
         /**
-         * Returns whether this peer loses to a live host that claims the same subnets. That is so if the peer has been
-         * absent since gossip last heard its agent, or has been silent for the time {@code hold}.
+         * Returns whether a live host that claims this silent peer's subnets may take them. It may if the peer was
+         * absent before it became silent again, or if gossip has not heard its agent for the time {@code hold}.
          */
         boolean ranksLast(Duration hold, long now) {
             return wasAbsent || now - silentSince >= hold.toNanos();

@@ -62,7 +62,7 @@ public enum PeerState {
      */
     public sealed interface Reason permits Departure, Silence, Event {}
 
-    /** Why a peer becomes alive ({@code HEARD} in gossip), or why an absent peer gets no more liveness probes. */
+    /** The reasons for other changes of state: {@code HEARD} makes a peer alive, the rest end the state absent. */
     enum Event implements Reason {
         HEARD,
         TIME_IS_UP,

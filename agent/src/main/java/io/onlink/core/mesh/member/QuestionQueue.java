@@ -13,8 +13,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Schedules liveness probes, in turns and at a limited rate. The {@link MemberTable} has one queue for silent peers and
- * one for absent peers. Times are nanoseconds of a monotonic clock.
+ * Decides which peers get a liveness probe next, and limits the rate of those probes. The {@link MemberTable} has one
+ * queue for silent peers and one for absent peers. Times are nanoseconds of a monotonic clock.
  */
 final class QuestionQueue<P extends PeerRecord.Unheard> {
     /** The most liveness probes per 625 ms. A probe opens about 17 sockets, which delays gossip. */
@@ -26,9 +26,9 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
     static final Duration ROUND = Duration.ofMillis(625);
 
     /**
-     * The time, in nanoseconds, until which earlier liveness probes have used up the rate limit. At a limit of N probes
-     * per 625 ms, each probe adds 625 ms / N, starting from now if the time is in the past. No probe is sent while the
-     * time is about 625 ms or more in the future.
+     * The state of the rate limit: a point in time, in nanoseconds; empty before the first liveness probe. With a limit
+     * of N probes per 625 ms, each probe moves this point 625 ms / N further into the future, counted from now at the
+     * earliest. No probe is sent while the point is about 625 ms or more ahead.
      */
     private OptionalLong usedUntil = OptionalLong.empty();
 
@@ -55,8 +55,9 @@ final class QuestionQueue<P extends PeerRecord.Unheard> {
     }
 
     /**
-     * Returns the hosts that get a liveness probe now, as many as the rate limit allows, and records those probes as
-     * sent. The limit per 625 ms is 3 for hosts that match {@code alone}, and 100 for other hosts.
+     * Returns the hosts that get a liveness probe now, within the rate limit, and records those probes as sent.
+     *
+     * @param alone selects the peers with the low limit {@link #MAX_ASKED_ALONE}; the others have {@link #MAX_ASKED}
      */
     List<Advertisement> due(Predicate<P> alone, long now) {
         List<P> due = peers().filter(peer -> dueAt(peer) - now <= 0)

@@ -23,6 +23,6 @@ public enum Reachability {
     /** This host could not send the liveness probe, or may have missed the answer. It still hears other nodes. */
     UNKNOWN,
 
-    /** The liveness probe failed on this host, and no other node was heard: this host may be isolated. */
+    /** This host could not send the liveness probe, or may have missed the answer. It hears no other node either. */
     NOT_ASKED
 }

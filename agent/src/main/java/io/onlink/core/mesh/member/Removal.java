@@ -26,9 +26,9 @@ public record Removal(KnownNode node, String approval) {
     }
 
     /**
-     * Returns whether this removal applies to {@code other}: it has the name and the node key of the removed host. If
-     * neither has a key, the node IPs are compared. If the removed host had a grant, the removal also applies to every
-     * host of that name whose grant names no node key.
+     * Returns whether this removal bars {@code other} from the mesh. That host must have the removed host's name and
+     * node key, or its name and node IP if neither has a key. If the removed host had a grant, the name alone is enough
+     * when the grant of {@code other} is valid for any node key.
      */
     public boolean covers(KnownNode other) {
         Optional<?> key = node.key();

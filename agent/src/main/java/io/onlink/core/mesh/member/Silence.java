@@ -18,7 +18,7 @@ public enum Silence implements PeerState.Reason {
     /**
      * Returns why a peer's routes stay after this result of a liveness probe; empty if its host seems dead.
      *
-     * @param aloneIsEnough whether a missing answer counts as death even though no other peer is heard
+     * @param aloneIsEnough whether a host that does not answer seems dead even while this host hears no other node
      */
     static Optional<Silence> after(Reachability answer, boolean aloneIsEnough) {
         return switch (answer) {

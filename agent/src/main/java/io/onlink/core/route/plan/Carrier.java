@@ -25,7 +25,7 @@ public interface Carrier {
 
     Format format();
 
-    /** Returns how this carrier would reach the peer; empty if it cannot, or is not needed for that peer now. */
+    /** Returns this carrier's way to the peer; empty if it cannot reach the peer, or is not needed for it now. */
     Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links);
 
     /** Returns whether a probe must pass before this carrier is used, because a peer may not receive its packets. */
@@ -33,7 +33,7 @@ public interface Carrier {
         return true;
     }
 
-    /** Returns the bytes to reserve in the MTU for another carrier, inside which this carrier's packets travel. */
+    /** Returns the MTU bytes to reserve for a second tunnel around this carrier's packets, as on the way to a relay. */
     default int headroom() {
         return 0;
     }
@@ -53,7 +53,7 @@ public interface Carrier {
         return false;
     }
 
-    /** Returns whether this carrier only discards a peer's traffic, until a trial confirms the peer's address. */
+    /** Returns whether this carrier discards all traffic, lest a stranger get it before a trial has found the peer. */
     default boolean isDeadEnd() {
         return false;
     }
@@ -78,7 +78,7 @@ public interface Carrier {
         return Optional.empty();
     }
 
-    /** Returns the packet guard's rules for this carrier, except the usual ones for per-peer and WireGuard links. */
+    /** Returns the packet guard's extra rules for this carrier. {@link Carriers} adds the rules for single links. */
     default List<GuardRule> guardRules(Plan plan) {
         return List.of();
     }

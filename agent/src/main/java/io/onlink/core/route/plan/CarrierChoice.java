@@ -86,8 +86,9 @@ final class CarrierChoice {
     }
 
     /**
-     * Returns the ways to a peer that work through shared NAT: those with WireGuard. If there is none yet, because the
-     * two hosts still lack each other's keys or a relay, returns the ways without WireGuard.
+     * Returns the ways to a peer that work through shared NAT: those with WireGuard. A relayed way counts only if it
+     * has a relay, or if the {@code installed} route uses it already. If no way works yet, as while the two hosts lack
+     * each other's keys, returns the ways without WireGuard.
      */
     private static List<Way> throughNat(List<Way> ways, Optional<Route> installed) {
         boolean moved = installed
@@ -112,7 +113,10 @@ final class CarrierChoice {
         return Optional.empty();
     }
 
-    /** Returns the path MTU that the installed route has, adjusted to the overhead of {@code way}; 0 if it has none. */
+    /**
+     * Returns the path MTU for {@code way}, derived from the MTU of the installed route; 0 if that route has none. The
+     * route may use another of the peer's {@code ways}, so the difference in overhead is applied.
+     */
     private static int inheritedMtu(Route installed, Way way, List<Way> ways) {
         if (installed.mtu() == 0) {
             return 0;
@@ -125,7 +129,7 @@ final class CarrierChoice {
         return installed.mtu() + before - way.carrier().format().overhead();
     }
 
-    /** Returns the ways that can carry packets now, because their links are set up; at most one per carrier format. */
+    /** Returns the ways whose links are set up, so that they can carry packets; the best one for each carrier id. */
     private static List<Way> ready(List<Way> ways, Map<String, Link> links) {
         if (ways.size() == 1 && ways.get(0).device().isEmpty()) {
             return ways;

@@ -55,7 +55,7 @@ public record Carriers(
         return ways;
     }
 
-    /** Returns the protocols and ports that a firewall must allow for IPv4 traffic to a peer with the same settings. */
+    /** Returns the protocols and ports that a firewall must allow: those of the best IPv4 carrier, and ESP if used. */
     public List<Outer> outers() {
         Stream<Outer> best = list.stream()
                 .filter(carrier ->
@@ -125,7 +125,7 @@ public record Carriers(
                 .orElse(tunnelMtu);
     }
 
-    /** Returns the largest inner packet in bytes that a carrier takes where plain IPIP takes {@code tunnelMtu}. */
+    /** Returns the carrier's MTU in bytes, given the IPIP tunnel's MTU. If {@code encrypted}, ESP is subtracted. */
     static int mtu(Carrier carrier, int tunnelMtu, boolean encrypted) {
         // The ciphertext is padded to a multiple of four bytes.
         int payload = encrypted ? (tunnelMtu + LinkPlan.OVERHEAD - AROUND_CIPHERTEXT) / 4 * 4 - ESP_TRAILER : tunnelMtu;

@@ -33,7 +33,7 @@ public final class DevicePlan {
      */
     static final Duration START_LINGER = Duration.ofSeconds(30);
 
-    /** How long a carrier's UDP port stays open after its last link is gone. Unlike a link, it diverts no packets. */
+    /** How long a carrier's UDP port stays open after its last link is gone. An unused port disturbs no traffic. */
     static final Duration PORT_LINGER = Duration.ofMinutes(6);
 
     /** When each delayed deletion of an unused link, UDP port or WireGuard peer is due, in monotonic nanoseconds. */
@@ -42,8 +42,8 @@ public final class DevicePlan {
     private OptionalLong dueAt = OptionalLong.empty();
 
     /**
-     * Maps the name of each link that the previous run has left and no way needs to the time, in nanoseconds, until
-     * which it stays because its peer may still send through it. Null before the first pass.
+     * The unused links that the previous run has left, by name, each with the end of its {@link #START_LINGER} in
+     * nanoseconds. Null before the first pass.
      */
     private @Nullable Map<String, Long> inherited;
 
@@ -51,12 +51,16 @@ public final class DevicePlan {
     private final Set<Ipv4> expelled = new HashSet<>();
 
     /**
-     * The names of the carriers' links that lead to current peers, which may still send through them.
+     * The names of the carriers' links through which peers may still send, even if this host's routes do not use them.
      *
-     * @param withoutAgent the links of peers whose agent is silent, and which therefore cannot change their carrier
+     * @param all every link that leads to a current peer
+     * @param withoutAgent the links to silent peers, which have no agent that could change their carrier
      */
     public record PeerUse(Set<String> all, Set<String> withoutAgent) {
-        /** Finds the links to the peers. With required encryption, it omits sit links, which ignore IPsec policies. */
+        /**
+         * Finds the links that lead to these peers. If encryption is required, links of the kind {@code sit} do not
+         * count, because they ignore IPsec policies.
+         */
         public static PeerUse of(Dump dump, List<Peer> peers, PathFacts facts, Carriers carriers) {
             Map<Ipv4, List<String>> links = dump.devices().stream()
                     .filter(device -> !(carriers.required() && device.kind().equals("sit")))
@@ -74,7 +78,10 @@ public final class DevicePlan {
         }
     }
 
-    /** Returns the changes that set up the wanted links and UDP ports. A second call configures a new link. */
+    /**
+     * Returns the changes that set up the wanted links and UDP ports. A missing link is only created. To configure it,
+     * apply the changes and call this method again with a new dump.
+     */
     public static List<Change> create(Dump dump, Map<Device, Carrier> wanted, TunnelSettings settings, int tunnelMtu) {
         List<Change> changes = new ArrayList<>();
         ports(wanted.keySet()).stream()
@@ -116,7 +123,7 @@ public final class DevicePlan {
         return changes;
     }
 
-    /** Has the links to a distrusted host deleted without delay, because its IPsec keys last as long as those links. */
+    /** Makes the next pass delete the links to this distrusted host at once. Its IPsec keys end only with them. */
     public void expelled(Ipv4 nodeIp) {
         expelled.add(nodeIp);
     }
@@ -127,6 +134,7 @@ public final class DevicePlan {
      *
      * @param remaining Onlink's routes that stay although no peer needs them; they keep their links
      * @param peers deletions of WireGuard peers, which wait as long as those of links
+     * @param use the links through which peers may still send; those to silent peers are kept
      */
     public List<Change> delete(
             Dump dump, Set<Device> wanted, List<Route> remaining, List<Change> peers, PeerUse use, long now) {

@@ -31,6 +31,7 @@ public sealed interface GuardRule {
      * Limits how many source ports this host's UDP tunnel packets use. Otherwise the kernel takes any ephemeral port
      * for each inner flow, and connection tracking needs an entry for each port.
      *
+     * @param outer the IP protocol and destination port of those packets
      * @param count the number of ports, a power of two
      */
     record SourcePorts(Outer outer, int count) implements GuardRule {}
@@ -38,7 +39,7 @@ public sealed interface GuardRule {
     /**
      * Drops packets from peers' subnets that arrive without a tunnel.
      *
-     * @param nodeIps the peers whose IPv4 subnets are exempt; may be empty
+     * @param nodeIps the peers that may send IPv4 without a tunnel, and so are exempt; may be empty
      */
     record WithoutTunnel(Set<Ipv4> nodeIps) implements GuardRule {}
 
@@ -48,8 +49,8 @@ public sealed interface GuardRule {
      * their MTU when such probes are lost.
      *
      * @param nodeIps the peers to which the rule applies
-     * @param mixedLinks the WireGuard links that peers outside {@code nodeIps} use too. The outer source is checked
-     *     only on these links, because relays and NAT gateways change it
+     * @param mixedLinks the WireGuard links that other peers use too. There the outer source must be in {@code
+     *     nodeIps}. On other WireGuard links any source matches, because relays and NAT gateways change it
      */
     record WholeProbes(Set<Ipv4> nodeIps, Set<String> mixedLinks) implements GuardRule {}
 }

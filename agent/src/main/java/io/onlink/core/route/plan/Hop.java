@@ -24,9 +24,9 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
     }
 
     /**
-     * Returns whether routers may fragment the outer packets: WireGuard never forbids that, and IPv6 has no flag that a
-     * tunnel could copy. MTU probes then get an ECN mark, by which the peer's packet guard drops their fragments. This
-     * host cannot set Don't Fragment instead, because newer kernels do not let nftables write that flag.
+     * Returns whether routers may fragment the outer packets. They may with WireGuard, and with inner IPv6, which has
+     * no Don't Fragment flag for the tunnel to copy. Newer kernels do not let nftables set that flag either. An MTU
+     * probe that is too large would then arrive, so it gets an ECN mark by which the peer drops its fragments.
      */
     public boolean mayFragment() {
         return way.wireGuard().isPresent() || family() == Family.IPV6;
@@ -38,14 +38,15 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
     }
 
     /**
-     * Returns whether the ways get trials: if there are several, or if WireGuard is in use. Through shared NAT, trials
-     * also tell the peer's kernel a new address at once.
+     * Returns whether this host sends trials to the peer. It does if there are several ways to choose from, or if
+     * WireGuard is in use. Behind shared NAT, a WireGuard trial also tells the peer at once if this host's address is
+     * new.
      */
     public boolean hasTrials() {
         return ways.size() > 1 || way.wireGuard().isPresent();
     }
 
-    /** Returns the best way to the peer that may be used without a trial, or the first way if all need a trial. */
+    /** Returns the peer's default way: the best one that needs no trial, or the best of all if each needs a trial. */
     public Way base() {
         return ways.stream()
                 .filter(one -> !one.carrier().needsTrial())
@@ -53,7 +54,7 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
                 .orElse(ways.get(0));
     }
 
-    /** Returns the ways that are better than the best way without a trial. Traffic moves to one if its trial passes. */
+    /** Returns the ways that rank above the default way, {@link #base}. Traffic moves to one if its trial passes. */
     public List<Way> preferred() {
         return ways.size() == 1 ? List.of() : ways.subList(0, ways.indexOf(base()));
     }
@@ -63,7 +64,7 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return way.text() + (encrypted ? "+esp" : "");
     }
 
-    /** Names for users the packets that the underlay must allow to reach the peer, usually by protocol and port. */
+    /** Returns a text for users that says which packets the underlay must allow, usually a protocol and a port. */
     public String needs() {
         Carrier carrier = (way.carrier().isDeadEnd() ? base() : way).carrier();
         Optional<Outer> outer =

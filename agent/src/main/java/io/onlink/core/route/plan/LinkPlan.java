@@ -29,7 +29,7 @@ public final class LinkPlan {
 
     private static final String REMEDY = "; choose another name (default " + Link.FALLBACK + ") or delete the link";
 
-    /** Kinds of link that may replace tunl0 on a kernel without ipip, for tests. */
+    /** The kinds of link that are accepted under the name tunl0, so that tests can run on a kernel without ipip. */
     private static final Set<String> STAND_INS = Set.of("tun", "veth", "dummy");
 
     private LinkPlan() {}
@@ -78,8 +78,8 @@ public final class LinkPlan {
     }
 
     /**
-     * Returns whether the IPIP tunnel must still be created with the node IP as its local address. The kernel refuses
-     * that while another ipip link has that local address and no remote address.
+     * Returns whether an IPIP tunnel with the node IP as its local address must still be created. If so, a link that
+     * {@link #conflicting} finds would make the kernel refuse the new tunnel.
      */
     public static boolean needsNodeIp(Dump dump, TunnelSettings want) {
         return !want.tunnel().equals(Link.FALLBACK)
@@ -120,8 +120,8 @@ public final class LinkPlan {
     }
 
     /**
-     * Returns whether the bridge may have this address. An address in another link's network may belong to that
-     * network's router, so it is allowed only if the bridge has it already.
+     * Returns whether the bridge may get the address {@code gateway}. If that address is in another link's network, it
+     * may belong to a router there. It is then allowed only if the bridge has it already.
      */
     private static boolean mayHave(Dump dump, String bridge, Link.Address gateway) {
         return dump.link(bridge).filter(link -> link.has(gateway)).isPresent()
@@ -176,8 +176,8 @@ public final class LinkPlan {
     }
 
     /**
-     * Returns {@code address}, unless it may move to another host, as those of keepalived do. In that case, returns a
-     * fixed address of the same link, if there is one.
+     * Returns an address of this host that is stable enough for a node IP. That is {@code address}, unless it can move
+     * to another host, as with keepalived. Then it is a fixed address of the same link, if there is one.
      */
     public static Ipv4 fixedAddress(Dump dump, Ipv4 address) {
         return dump.links().stream()

@@ -22,7 +22,7 @@ final class NeighbourProof {
     private final Dump dump;
     private final boolean attached;
 
-    /** The installed routes by the peer's tunnel address, to which even an absent host has a route. Null until used. */
+    /** The installed routes, indexed by the tunnel address of their destination. Null until the first use. */
     private @Nullable Map<Ip, Route> routes;
 
     NeighbourProof(Dump dump, TunnelSettings settings) {
@@ -38,9 +38,8 @@ final class NeighbourProof {
     }
 
     /**
-     * Returns the ways to a peer, without the last one if that way only discards packets and is not needed. It is not
-     * needed if an installed route shows that a trial has confirmed the peer's address, or if another way uses its
-     * link.
+     * Returns the peer's ways, without the dead end (the last way, which discards packets) if that is not needed. It is
+     * not needed if an installed route proves the peer's address, or if another way uses the same link.
      */
     List<Way> needed(Peer peer, List<Way> ways) {
         Way last = ways.isEmpty() ? null : ways.get(ways.size() - 1);
@@ -55,7 +54,8 @@ final class NeighbourProof {
 
     /**
      * Returns the ways that cannot send plain text to a stranger at the peer's address: they use WireGuard, have an
-     * installed route, or pass their trial. If none is left, as for an absent host or a refused link, returns all ways.
+     * installed route, or have a trial that {@code passes}. If no way qualifies, returns all, because one must be
+     * chosen. That happens for an absent host, or if the kernel has refused a link.
      */
     List<Way> allowed(Peer peer, List<Way> ways, Predicate<Way> passes) {
         List<Way> safe = ways.stream()
@@ -64,7 +64,7 @@ final class NeighbourProof {
         return safe.isEmpty() ? ways : safe;
     }
 
-    /** Returns whether the way lacks WireGuard and so may leak plain text. ESP's policies fail when a host moves. */
+    /** Returns whether the way may leak plain text. Only WireGuard is safe: ESP's policies fail when a host moves. */
     private static boolean isPlain(Way way) {
         return way.carrier().wireGuard().isEmpty();
     }

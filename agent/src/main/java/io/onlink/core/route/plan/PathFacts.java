@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 public interface PathFacts extends ProbeResults {
     PathFacts NONE = new PathFacts() {};
 
-    /** Returns the measured path MTU through this link in bytes: 0 for the carrier's maximum, empty if unknown. */
+    /** Returns the path MTU in bytes to the peer over this link; 0 if the carrier's MTU applies, empty if unknown. */
     default OptionalInt mtu(Peer peer, Family family, String link) {
         return OptionalInt.of(peer.mtu());
     }
@@ -26,7 +26,7 @@ public interface PathFacts extends ProbeResults {
         return false;
     }
 
-    /** Returns whether IPIP in UDP is to be tried now, because gossip hears the peer but its carrier drops packets. */
+    /** Returns whether the network seems to block the peer's carrier but not gossip, so that IPIP in UDP is tried. */
     default boolean blocked(NodeName peer, Family family) {
         return false;
     }
@@ -36,7 +36,7 @@ public interface PathFacts extends ProbeResults {
         return false;
     }
 
-    /** Returns whether this host or the peer requires encryption, but the two have no working IPsec keys. */
+    /** Returns whether encryption with the peer is required, but IPsec has no keys for its address {@code endpoint}. */
     default boolean lacksKeys(Peer peer, Ipv4 endpoint) {
         return false;
     }
@@ -46,7 +46,10 @@ public interface PathFacts extends ProbeResults {
         return false;
     }
 
-    /** Returns what was agreed with the peer about WireGuard and a relay in this run. If empty, installed ways stay. */
+    /**
+     * Returns what this run has agreed with the peer about WireGuard and a relay; empty if nothing yet. Until then, the
+     * pass keeps the WireGuard setup that the kernel has for the peer.
+     */
     default Optional<Fallback> fallback(NodeName peer) {
         return Optional.empty();
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * One peer after a pass: how packets reach it, and which run is its agent.
+ * One peer after a pass: how packets reach it, and what its agent advertises.
  *
  * @param hops one for each address family that both hosts have, IPv4 first; not empty
  * @param agent the advertisement of its running agent; empty while gossip does not hear that agent
@@ -52,7 +52,7 @@ public record PeerEntry(List<Hop> hops, Optional<Advertisement> agent) {
         return false;
     }
 
-    /** Returns whether IPv4 probes reach the peer without a relay; {@code FAILS} if it needs one or has no IPv4 hop. */
+    /** Returns the result of the IPv4 probes to the peer; {@code FAILS} if it uses or needs a relay, or lacks IPv4. */
     public Trial direct(ProbeResults facts) {
         Hop first = hops.get(0);
         return first.family() != Family.IPV4
