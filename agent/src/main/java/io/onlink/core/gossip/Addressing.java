@@ -34,7 +34,10 @@ public interface Addressing {
      */
     void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay);
 
-    /** Notes a member's addresses. Returns {@code advert} with the node IP at which this host reaches the member. */
+    /**
+     * Remembers a member's private address. Returns {@code advert} with the node IP at which this host reaches the
+     * member: the private address if both hosts are in one private network, else the public address.
+     */
     Advertisement learn(Advertisement advert);
 
     /** Receives all live members after each change of the membership, to choose the possible helpers among them. */
@@ -52,18 +55,18 @@ public interface Addressing {
     /** Returns where to send packets for the address that a member has signed; empty if only a detour works. */
     Optional<Contact> signed(Advertisement advert);
 
-    /** Returns the member's private address if both hosts share that network, else {@code member}, reachable or not. */
+    /** Returns the member's private address if this host is in the same private network, else {@code member}. */
     Contact nearest(Contact member);
 
     /** Returns whether this address only identifies a member, so that no packet reaches the member there. */
     boolean isPlaceholder(Contact place);
 
-    /** Returns whether {@link #of} needs this member's advertisement to find a path, as it does with shared NAT. */
+    /** Returns whether {@link #of} needs the member's advertisement. It does if either host is behind shared NAT. */
     boolean needsAdvertisement(Contact member);
 
     /** Returns the boot ids of the members that can pass messages on where no direct path exists, the best first. */
     List<Long> helpers();
 
-    /** Returns whether the run with this boot id accepts no TCP connection, and so must open one for long frames. */
+    /** Returns whether this run is behind shared NAT, and so must open the connection for frames too big for UDP. */
     boolean callsBack(long boot);
 }

@@ -18,14 +18,15 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * Asks the agent at a claim's address whether the claim is its own. It sends pings that mention the agent, which all
- * versions answer with their own advertisement. The pings have random numbers, so only their receiver can answer.
+ * Asks the agent at a claim's address whether the claim is its own. The question is a ping that carries an empty member
+ * record of that agent. An agent of any version answers such a ping with its own advertisement. Each ping has a random
+ * sequence number, so only a host that receives the ping can answer it.
  */
 final class Confirmations {
     /** How many pings go to an agent to ask it whether a claim is its own. */
     private static final int PINGS = 6;
 
-    /** How many pings must be answered with a claim to confirm it. Nobody can guess so many random 32-bit numbers. */
+    /** A claim is confirmed once the acks of this many pings contain it. Nobody can guess so many sequence numbers. */
     private static final int NEEDED = 3;
 
     /** The maximum number of answers kept for one ping. Someone on the path may answer besides the agent. */
@@ -33,7 +34,7 @@ final class Confirmations {
 
     private static final Duration WAIT = Duration.ofSeconds(1);
 
-    /** How many one-second periods to wait for the answers that confirm a claim. A slow host's packets take 3 s. */
+    /** The most seconds to wait for the acks, which are checked once a second. A slow host may need 3 s to answer. */
     private static final int WAITS = 4;
 
     private final GossipIo io;
@@ -45,7 +46,11 @@ final class Confirmations {
     /** The advertisements in the answers to each pending ping, by the ping's random sequence number. */
     private final Map<Integer, List<Advertisement>> open = new HashMap<>();
 
-    /** {@code sources} finds a run's source address by boot id. {@code confirmed} receives each confirmed claim. */
+    /**
+     * @param site this host's place in the network, which decides whether a member's private or public IP is used
+     * @param sources gives the source address of a run's latest packet, by boot id
+     * @param confirmed receives each confirmed claim
+     */
     Confirmations(
             GossipIo io,
             Site site,
@@ -60,8 +65,11 @@ final class Confirmations {
     }
 
     /**
-     * Asks the agent at the address of {@code advert} whether that claim is its own, and reports it as confirmed if so.
-     * {@code known} is the claim that it would replace, or itself; that claim's run is asked too, and can contradict.
+     * Asks the agent at the address of {@code advert} whether that claim is its own. If so, passes it to {@link
+     * #confirmed}.
+     *
+     * @param known the claim that {@code advert} would replace, or {@code advert} if there is none. Its run is asked
+     *     too. If that run's node key answers with anything but {@code advert}, nothing is confirmed
      */
     void ask(Advertisement advert, Advertisement known) {
         if (!advert.hasPlaceholder() && !known.hasPlaceholder()) {
@@ -121,7 +129,7 @@ final class Confirmations {
         return numbers;
     }
 
-    /** Keeps the advertisement in an ack if its ping asked an agent to confirm a claim. Ignores all other acks. */
+    /** Adds the advertisement in an ack to the answers in {@link #open}. Ignores acks of other classes' pings. */
     void receive(Message.Ack ack) {
         List<Advertisement> answers = open.get(ack.seq());
         if (answers != null && answers.size() < MAX_ANSWERS && ack.news().size() == 1) {

@@ -42,7 +42,7 @@ public final class Delivery {
         @Nullable
         Member member(long boot);
 
-        /** Returns the advertisement of the member with this boot id, as of the last membership snapshot. */
+        /** Returns the advertisement that the last membership snapshot has for the member with this boot id. */
         Optional<Advertisement> reported(long boot);
 
         List<Advertisement> alive();
@@ -56,7 +56,7 @@ public final class Delivery {
         /** Handles a SWIM message that a helper passed on. It proves nothing about the sender's address or mesh key. */
         void forwarded(Contact from, Message message);
 
-        /** Notes that {@code from} has repeated its request for a session, perhaps because this node is too slow. */
+        /** Notes that {@code from} has asked again for a session, because this node's answer was lost or late. */
         default void waiting(Contact from) {}
     }
 
@@ -111,12 +111,15 @@ public final class Delivery {
         addressing.signed(advert).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
     }
 
-    /** Sends a frame to the member with this boot id, through helpers if needed. An unknown boot id gets nothing. */
+    /**
+     * Sends a frame to the member with this boot id; does nothing if there is no such member. {@code attempt} says
+     * whether the frame is a first request, a repeat or a reply. A repeat also goes through helpers.
+     */
     public void send(long boot, FrameType type, byte[] payload, Attempt attempt) {
         io.execute(() -> addressOf(boot).ifPresent(member -> send(recorded(member), type, payload, attempt)));
     }
 
-    /** Sends a frame to the address that the member has signed. It takes a detour only if no direct path exists. */
+    /** Sends a frame to the address in {@code advert}. A helper is the last resort, if no direct path exists. */
     public void sendDirectly(Advertisement advert, FrameType type, byte[] payload) {
         io.execute(() -> send(signed(advert), type, payload, Attempt.REPLY));
     }
@@ -142,7 +145,7 @@ public final class Delivery {
         });
     }
 
-    /** Sends a frame directly, by a detour, or both ways. Returns the number of bytes sent directly. */
+    /** Sends a frame by the function {@code directly}, by a detour, or both. Returns the bytes sent directly. */
     private int choose(
             To to, FrameType type, Supplier<byte[]> payload, Attempt attempt, ToIntFunction<Contact> directly) {
         int bytes = to.direct.map(directly::applyAsInt).orElse(0);
@@ -160,8 +163,8 @@ public final class Delivery {
     }
 
     /**
-     * Returns the advertisement of the member with this boot id, from the last membership snapshot. For a newer member
-     * it decodes the advertisement at once, if {@link Addressing} needs it to find a path.
+     * Returns the advertisement of the member with this boot id, from the last membership snapshot. If the member has
+     * joined since, decodes its advertisement now, but only if {@link Addressing} needs it to find a path.
      */
     private Optional<Advertisement> runOf(long boot) {
         return gossip.reported(boot)

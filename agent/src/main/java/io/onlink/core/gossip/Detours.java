@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class Detours {
     static final long PATIENCE = Attempt.PATIENCE.toNanos();
 
-    /** For how many nanoseconds an unanswered request or a directly heard frame bears on the choice of a detour. */
+    /** The nanoseconds after which this class forgets that a member was heard directly, or that it owes an answer. */
     private static final long FORGOTTEN = TimeUnit.SECONDS.toNanos(12);
 
     static final long LIFETIME = TimeUnit.SECONDS.toNanos(30);
@@ -85,10 +85,10 @@ public final class Detours {
     /** When the first unanswered request went to each member, in nanoseconds, by boot id. Long waits start detours. */
     private final Map<Long, Long> waitingSince = new LinkedHashMap<>();
 
-    /** The helper through which each member's frames last came, by the member's boot id. Frames to it use it too. */
+    /** For each member's boot id, the helper that last passed on a frame from it. This node answers the same way. */
     private final Map<Long, Detour> known = new LinkedHashMap<>();
 
-    /** The latest detour from a member that is not heard directly. Its helper is tried for other unheard members. */
+    /** The last detour from a member that is not heard directly. Its helper serves members that have none yet. */
     private @Nullable Detour latest;
 
     private record Detour(long member, long helper, long at) {}
@@ -96,7 +96,8 @@ public final class Detours {
     /** Lets {@link Detours} look up members, send frames, and deliver the frames that arrive. */
     public interface Members {
         /**
-         * Returns the address of the member with this boot id; null if it has no direct path or supports no detours.
+         * Returns where to send detour frames for the member with this boot id; null if it has no direct path or
+         * supports no detours.
          */
         @Nullable
         Contact helper(long boot);
@@ -130,7 +131,7 @@ public final class Detours {
         }
     }
 
-    /** Sends copies of a directly sent frame through helpers, if the direct path may be broken. */
+    /** Called after a frame was sent directly. Sends copies through helpers if the direct path may be broken. */
     void sent(Contact to, FrameType type, Supplier<byte[]> payload, Attempt attempt) {
         if (to.boot() == 0 || !PASSABLE.contains(type)) {
             return;
@@ -140,9 +141,10 @@ public final class Detours {
     }
 
     /**
-     * Sends a frame through a helper because no direct path exists, and through up to three if an answer is overdue.
+     * Sends a frame to a member to which no direct path exists. Uses one helper, or up to three if an answer is
+     * overdue.
      *
-     * @param candidates the boot ids of the members that reach both ends, the best first. Random members mostly do not
+     * @param candidates the boot ids of the members that reach both this node and {@code to}, the best first
      */
     void sendWithoutPath(Contact to, FrameType type, Supplier<byte[]> payload, Attempt attempt, List<Long> candidates) {
         if (to.boot() == 0 || candidates.isEmpty() || !mayPass(type)) {
@@ -168,7 +170,10 @@ public final class Detours {
         return PASSABLE.contains(type) || WITHOUT_PATH.contains(type);
     }
 
-    /** Notes a frame sent to the member with this boot id. Returns whether it is a request after an unanswered one. */
+    /**
+     * Returns whether the frame being sent is a repeated request, or a request to a member whose answer is overdue. For
+     * a request, it also starts the wait in {@link #waitingSince}.
+     */
     private boolean isUnanswered(long boot, Attempt attempt) {
         long now = clock.getAsLong();
         boolean question = attempt != Attempt.REPLY;
@@ -198,8 +203,9 @@ public final class Detours {
     }
 
     /**
-     * Returns the boot id of the helper, if any, that gets a copy of each frame for the member {@code boot}. A member
-     * that is not heard directly gets another member's helper: more paths may be broken, and most frames are sent once.
+     * Returns the boot id of the helper that gets a copy of each frame for the member {@code boot}, or an empty set. A
+     * member that has no helper and is not heard directly gets the helper of {@link #latest}. Its path may be broken
+     * too, and most frames are never repeated.
      */
     private Set<Long> inUse(long boot) {
         Detour detour = known.get(boot);

@@ -46,8 +46,9 @@ final class EarlierRuns {
     }
 
     /**
-     * Returns whether {@code later} comes from a later start of the same host, and so ends {@code run}. If the later
-     * run has lost its seniority, the earlier run stays until the later run has taken the seniority over from it.
+     * Returns whether {@code later} comes from a later start of the same host, and so ends {@code run}. If only {@code
+     * run} advertises a seniority, the result is false: {@code run} must stay until the later run has copied that
+     * value.
      */
     private static boolean ends(Advertisement later, GossipMember run) {
         Advertisement earlier = run.advertisement;

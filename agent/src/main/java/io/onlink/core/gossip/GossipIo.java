@@ -29,7 +29,7 @@ public interface GossipIo {
             return true;
         }
 
-        /** Notes that a frame other than a SWIM message has come straight from this run. */
+        /** Notes that a frame other than a SWIM message has come from {@code from} directly, without a helper. */
         default void heard(Contact from) {}
 
         /** Notes that {@code from} has repeated its request for a session, so this node's answer was lost or late. */
@@ -90,10 +90,13 @@ public interface GossipIo {
         return AdvertisementCodec.encode(self);
     }
 
-    /** Sets the addresses of seeds and members. A packet from there with an unknown mesh key is logged as a warning. */
+    /** Sets the test for addresses of seeds and members. Their packets get a warning if the mesh key is unknown. */
     default void expect(Predicate<InetAddress> addresses) {}
 
-    /** Sets which runs, by boot id, accept no TCP connection, and so are asked to open one to get a long frame. */
+    /**
+     * Sets the test for runs, by boot id, that accept no TCP connection. To send such a run a frame that is too big for
+     * UDP, this node asks the run to open the connection.
+     */
     default void callsBack(LongPredicate boots) {}
 
     void close();

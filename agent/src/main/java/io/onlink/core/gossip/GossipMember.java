@@ -46,14 +46,14 @@ final class GossipMember extends Member {
         this.hash = super.hashCode();
     }
 
-    /** Decodes SWIM's record of a member. Reuses what is unchanged in {@code before}, the member's previous result. */
+    /** Decodes SWIM's record {@code held}. {@code before} is this member as last decoded, if any, and saves work. */
     static GossipMember of(io.onlink.core.gossip.swim.Member held, @Nullable GossipMember before) {
         return of(held, before, UnaryOperator.identity());
     }
 
     /**
-     * Decodes SWIM's record of a member, and reuses what is unchanged in {@code before}, the member's previous result.
-     * {@code localize} gives a new advertisement the node IP at which this host reaches the member.
+     * Decodes SWIM's record {@code held}. {@code before} is this member as last decoded, if any, and saves work. {@code
+     * localize} sets the node IP of a newly decoded advertisement to the address at which this host reaches the member.
      */
     static GossipMember of(
             io.onlink.core.gossip.swim.Member held,

@@ -17,7 +17,7 @@ public final class Hearing {
     private final LongSupplier responseTimeout;
     private long heardAt;
 
-    /** The two nodes that were heard last, the latest first. A liveness probe to one shows if this host is cut off. */
+    /** The two nodes that were heard last, the latest first. With two, {@link #latestBesides} can skip one. */
     private List<Contact> latest = List.of();
 
     /** {@code clock} is monotonic. {@code responseTimeout} says how long an ack may take. Both count nanoseconds. */
@@ -50,7 +50,10 @@ public final class Hearing {
         return clock.getAsLong() - heardAt > CUT_OFF_AFTER;
     }
 
-    /** Returns the node heard last, other than {@code node}. A liveness probe to it shows if this host is cut off. */
+    /**
+     * Returns the node heard last, other than {@code node}. When {@code node} is silent, the caller sends the result a
+     * liveness probe. An answer shows that this host is not cut off.
+     */
     public Optional<Contact> latestBesides(Contact node) {
         return latest.stream().filter(other -> !other.equals(node)).findFirst();
     }

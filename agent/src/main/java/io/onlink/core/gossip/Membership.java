@@ -27,10 +27,10 @@ public interface Membership extends AutoCloseable {
     /** Returns the seeds' addresses as last resolved, including this node's if it is a seed. Makes no DNS lookup. */
     Set<Ipv4> seeds();
 
-    /** Replaces the seeds found at run time, as in Kubernetes. They add to configured ones, and may be this node. */
+    /** Replaces the seeds found at run time, which add to the configured seeds. The set may include this node. */
     default void discovered(Set<Ipv4> seeds) {}
 
-    /** Returns whether gossip knows another member, or knows that there is none. */
+    /** Returns whether the join is over: this node knows a live member, has a complete list, or has nobody to ask. */
     default boolean hasJoined() {
         return true;
     }
@@ -63,7 +63,10 @@ public interface Membership extends AutoCloseable {
         return 0;
     }
 
-    /** Returns the extra nanoseconds, 0 to 60 s, that an overloaded host waits for members to agree, as on a subnet. */
+    /**
+     * Returns how many nanoseconds longer an overloaded host waits for other members to object, for example to its
+     * wanted subnet. The range is 0 to 60 s, and 0 without overload.
+     */
     default long agreementDelay() {
         return 15 * overloadDelay();
     }
@@ -72,8 +75,8 @@ public interface Membership extends AutoCloseable {
      * Asks the agent at the address of {@code advert} whether that claim is its own. If it is, {@link
      * Listener#confirmed} receives the claim after 1 to 4 s.
      *
-     * @param known the claim that {@code advert} would replace, or {@code advert} itself. The run of {@code known} is
-     *     asked too, and must not answer with a claim other than {@code advert}
+     * @param known the claim that {@code advert} would replace, or {@code advert} if there is none. Its run is asked
+     *     too. If that run still makes a claim other than {@code advert}, nothing is confirmed
      */
     default void confirm(Advertisement advert, Advertisement known) {}
 

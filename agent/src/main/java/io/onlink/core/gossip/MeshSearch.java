@@ -27,8 +27,8 @@ final class MeshSearch {
     static final int REJOIN_SECONDS = 30;
 
     /**
-     * How many of the previous run's members get a join attempt in the first second. If hosts that boot together tried
-     * all addresses, each pair would exchange its member lists.
+     * How many of the previous run's members get a join attempt in the first second. The number is small because each
+     * attempt fetches a member list, and hosts that boot together would otherwise all exchange lists with each other.
      */
     static final int FIRST_PLACES = 3;
 
@@ -47,16 +47,19 @@ final class MeshSearch {
     /** How many addresses of the previous run's members get join attempts at present. It doubles each second. */
     private int tried = FIRST_PLACES;
 
-    /** The addresses of the previous run's members, with the private address for those in this host's network. */
+    /** A copy of {@link #rejoin} for {@link #places}, with private addresses for members in this host's network. */
     private volatile List<Contact> rejoinDirectly = List.of();
 
     /** Whether this node still waits for a member of its previous run, and so does not start a mesh of its own. */
     private boolean rejoining;
 
-    /** The addresses of seeds and members, cached to decide if a packet with an unknown key gets a warning, or null. */
+    /** The cached result of {@link #expectedAddresses}, or null if it must be computed again. */
     private @Nullable Set<InetAddress> expected;
 
-    /** {@code step} calls {@link Swim} with the time, and sends its messages. {@code report} publishes a snapshot. */
+    /**
+     * @param step runs an action on {@code swim}, giving it the current time, and then sends the resulting messages
+     * @param report hands a new membership snapshot to the loop
+     */
     MeshSearch(
             GossipIo io,
             Swim swim,
@@ -74,7 +77,12 @@ final class MeshSearch {
         this.report = report;
     }
 
-    /** Starts to contact the seeds that {@code discovered} gives, and the previous run's peers, {@code remembered}. */
+    /**
+     * Starts the join attempts.
+     *
+     * @param discovered gives the seeds' current addresses
+     * @param remembered the previous run's peers, which are tried in an order drawn from {@code random}
+     */
     void start(Supplier<List<Contact>> discovered, List<Advertisement> remembered, RandomGenerator random) {
         seedAddresses = discovered;
         io.expect(this::expects);
@@ -97,8 +105,8 @@ final class MeshSearch {
     }
 
     /**
-     * Stops trying the previous run's members once the member list is complete. Returns whether this node has no other
-     * seed or member to wait for, and so is a mesh of its own. Call it before each membership snapshot.
+     * Returns whether this node has no seed or earlier member to wait for, and so forms a mesh of its own. Also ends
+     * the join attempts to the previous run's members once the member list is complete. Call it before each snapshot.
      */
     boolean update() {
         expected = null;
@@ -135,7 +143,7 @@ final class MeshSearch {
         step.accept(now -> swim.seeds(now, places));
     }
 
-    /** Doubles each second the number of the previous run's members that get join attempts, until all get them. */
+    /** After a second, doubles how many addresses of {@link #rejoin} get join attempts. Repeats until all do. */
     private void tryMorePlacesLater() {
         if (tried < rejoin.size()) {
             var unused = io.schedule(

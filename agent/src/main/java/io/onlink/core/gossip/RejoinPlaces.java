@@ -26,10 +26,10 @@ public final class RejoinPlaces {
     /** How many addresses of the previous run's members are tried like seeds after a restart, at most. */
     static final int MAX_FIRST = 50;
 
-    /** The most member records that a restart may fetch. Each address tried sends all, so large meshes try fewer. */
+    /** The most member records that the join attempts after a restart may fetch in all. Each fetches a full list. */
     private static final int MAX_RECORDS = 10_000;
 
-    /** How many lost short-lived members stay rejoin targets: enough to heal a split among such hosts alone. */
+    /** The most lost short-lived members that stay rejoin targets. They heal a split mesh without lasting hosts. */
     static final int MAX_EPHEMERAL = 8;
 
     private final Swim swim;
@@ -47,7 +47,10 @@ public final class RejoinPlaces {
         this.store = store;
     }
 
-    /** Makes the stored addresses and the previous run's {@code peers} rejoin targets. Returns those to try first. */
+    /**
+     * After a restart, makes the addresses in the {@link RejoinStore} and of the previous run's {@code peers} rejoin
+     * targets. Returns a random choice of them, those of {@code peers} first, that get join attempts like seeds.
+     */
     List<Contact> restore(List<Advertisement> peers, long now, RandomGenerator random) {
         List<Contact> ofPeers = peers.stream().map(RejoinPlaces::of).toList();
         List<Contact> stored = store.last();
@@ -84,9 +87,10 @@ public final class RejoinPlaces {
     }
 
     /**
-     * Stores the rejoin targets for the next run, except short-lived members, which that run finds in its stored peers.
+     * Drops all but the latest lost short-lived members as rejoin targets. Then stores the other members' addresses for
+     * the next run, which finds the short-lived members among its stored peers.
      *
-     * @param isolated whether this host hears no member; it then keeps contacting all lost short-lived members
+     * @param isolated whether this host hears no member; it then drops no short-lived member
      */
     void keep(boolean isolated) {
         ephemeral.removeIf(place -> !swim.isRejoinTarget(place));
@@ -107,7 +111,7 @@ public final class RejoinPlaces {
         store.keep(all.stream().filter(place -> !ephemeral.contains(place)).toList());
     }
 
-    /** Returns up to 50 addresses of present and lost members, the latest losses last. Any thread may call this. */
+    /** Returns up to 50 addresses at which members are or were, the latest losses last. Any thread may call this. */
     List<Contact> latest() {
         return latest;
     }

@@ -21,7 +21,7 @@ public record RunKeys(NodeKeyPair node, Bytes leaveToken) {
         return Bytes.of(token);
     }
 
-    /** Returns this run's boot id, a hash of node key and leave token. Signing the boot id vouches for the token. */
+    /** Returns this run's boot id, a hash of node key and leave token. Peers check a revealed token against it. */
     public long boot() {
         return node.key().bootOf(leaveToken.toArray());
     }

@@ -61,8 +61,9 @@ final class SnapshotBuilder {
     }
 
     /**
-     * Returns whether another run of the same node claims the same subnets at a different address. Agents that restart
-     * one after the other pass an ended run on as a suspect, and that run must not get the routes back.
+     * Returns whether the host of {@code advert} has a run in {@code alive} with the same subnets at another address.
+     * Then {@code advert} is from an ended run, which restarting agents keep passing on as a suspect. It must get no
+     * routes.
      */
     private static boolean hasMoved(Advertisement advert, List<Advertisement> alive) {
         return alive.stream()

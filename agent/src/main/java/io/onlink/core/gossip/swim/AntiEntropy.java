@@ -22,10 +22,10 @@ final class AntiEntropy {
     /** The most bytes of member records in one anti-entropy message. A larger answer is split. */
     static final int MAX_BYTES = 256 * 1024;
 
-    /** How many anti-entropy requests are answered in 500 ms, one for each member. An answer may be the full list. */
+    /** The most members whose anti-entropy request is answered within 500 ms. Each answer may be the full list. */
     static final int MAX_ANSWERED = 1024;
 
-    /** The most buckets of the member list that other members may ask this node to send back: eight full lists. */
+    /** The upper limit of {@link #bucketCredit}: enough to send the whole member list eight times. */
     private static final int MAX_CREDIT = 8 * MemberList.BUCKETS;
 
     private final MembershipRules membership;
@@ -34,14 +34,14 @@ final class AntiEntropy {
     private final Map<Long, Long> answeredAt = new LinkedHashMap<>();
 
     /**
-     * How many buckets, or 64ths of the member list, this node may still send back on request. Each exchange that it
-     * starts adds one full list, so unsolicited records cannot make it send more than it has asked for.
+     * How many buckets (64ths of the member list) this node may still send as the last message of a sync. Each sync
+     * that this node starts adds 64. So another member cannot make it send lists by asking again and again.
      */
     private int bucketCredit;
 
     private boolean complete;
 
-    /** When anti-entropy got its first answer or last added members, in nanoseconds. 3 s later the list is complete. */
+    /** When a sync was first answered or last added members, in nanoseconds. 3 s later the list counts as complete. */
     private long lastGrowthAt = Timing.NEVER;
 
     private long lastSyncAt;
@@ -64,7 +64,10 @@ final class AntiEntropy {
         complete = true;
     }
 
-    /** Compares the member list's hash in an ack with this node's. Starts anti-entropy if they differ for too long. */
+    /**
+     * Compares {@code hash}, the hash of the member list of {@code other}, with this node's. Starts anti-entropy if
+     * they differ although gossip had time to finish, or if this node's list is not yet complete.
+     */
     void compareHash(long now, Contact other, long hash) {
         // In a mesh that starts all at once, no member has a complete list to send. Do not wait for one for ever.
         complete |= lastGrowthAt != Timing.NEVER
@@ -99,7 +102,7 @@ final class AntiEntropy {
         }
     }
 
-    /** Starts anti-entropy by sending the hashes of this node's member list. To a seed, that is the join attempt. */
+    /** Starts anti-entropy: sends a hash of each part of the member list. Sent to a seed, it is the join attempt. */
     void sendDigest(Contact to) {
         long buckets = 0;
         List<Long> hashes = new ArrayList<>();
@@ -148,8 +151,8 @@ final class AntiEntropy {
     }
 
     /**
-     * Sends the member records of the buckets, or 64ths of the member list, whose bits are set in {@code mask}. Each
-     * bucket stays within one message, so that each message can be answered alone.
+     * Sends the member records of the buckets (64ths of the member list) whose bits are set in {@code mask}. No bucket
+     * of normal size is split over messages, so the receiver can tell from one message which records this node lacks.
      */
     private void sendBuckets(long now, Contact to, long mask) {
         long messageMask = 0;
@@ -221,7 +224,7 @@ final class AntiEntropy {
         }
     }
 
-    /** Returns the member records that the sender lacks or has in an older version, in the part of the list it sent. */
+    /** Returns the member records that {@code records} lacks or has in an older version, in the buckets it covers. */
     private List<Member> lackingElsewhere(long now, Message.Records records) {
         Map<Long, Member> theirs = new HashMap<>();
         records.members().forEach(member -> theirs.put(member.boot(), member));

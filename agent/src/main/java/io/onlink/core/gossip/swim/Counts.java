@@ -119,7 +119,7 @@ public final class Counts {
         return suspects;
     }
 
-    /** Returns how often members have changed their advertisement ({@code update}) or refuted ({@code refute}). */
+    /** Returns the number of changed advertisements ({@code update}) and of refuted suspicions ({@code refute}). */
     public Map<String, Long> events() {
         return byName(events, "");
     }
