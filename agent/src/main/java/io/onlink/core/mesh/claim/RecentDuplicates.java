@@ -28,7 +28,7 @@ public final class RecentDuplicates {
         final long since;
         boolean counts;
 
-        /** The serial number of the last gossip snapshot that listed this host. An outdated number marks it as lost. */
+        /** The number of the last call of {@link #among} that listed this entry. Unlisted entries are deleted. */
         long snapshot;
 
         Host(Ipv4 nodeIp, long since) {
@@ -50,7 +50,10 @@ public final class RecentDuplicates {
         this.self = self;
     }
 
-    /** Ignores new duplicate names for {@code nanos} longer, as gossip is slow. Never shortens a wait under way. */
+    /**
+     * Sets the time for which a new duplicate name is ignored to {@link #SETTLE} plus {@code nanos}, the current extra
+     * delay of gossip. The time never shrinks while a duplicate is being ignored.
+     */
     public void waitLonger(long nanos) {
         settle = Math.max(until.isPresent() ? settle : 0, SETTLE.toNanos() + nanos);
     }

@@ -30,9 +30,9 @@ public record Rejection(String member, Reason reason, String text, List<Prefix> 
         OWN_NAME,
         /** Two other hosts use one name. */
         DUPLICATE_NAME,
-        /** The node IP is not unicast, is this host's, or is in use by an older claim as node IP or in a subnet. */
+        /** The claimed node IP is not unicast, is this host's or an older claim's, or is in an older claim's subnet. */
         NODE_IP,
-        /** A counter in the advertisement, its generation or its seniority, is above the highest valid number. */
+        /** The advertisement's generation or seniority is outside the range that {@link ClaimPolicy} allows. */
         OVERFLOW,
         /** The mesh has an authority, so each claim needs a grant, but this claim has none. */
         GRANT_MISSING,
@@ -46,7 +46,7 @@ public record Rejection(String member, Reason reason, String text, List<Prefix> 
         OUTSIDE_OVERLAY,
         /** The claimed subnet is too large: its prefix length is below the allowed minimum. */
         TOO_SHORT,
-        /** The subnet overlaps one of this host's own subnets. */
+        /** The claimed subnet overlaps one of this host's own subnets. */
         OWN_SUBNET,
         /** The subnet overlaps a network that this host is connected to, or contains a node IP, a gateway or a seed. */
         UNDERLAY,

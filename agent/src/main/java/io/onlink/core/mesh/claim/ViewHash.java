@@ -34,8 +34,8 @@ public final class ViewHash {
     }
 
     /**
-     * Hashes the name, address and subnets of this node and of each peer that is not {@code silent}. It uses the public
-     * addresses from {@code adverts}, because hosts inside and outside a private network see different node IPs.
+     * Returns the hash of {@link #of(Advertisement, PeerView, Set)}, but with the public addresses from {@code adverts}
+     * in place of node IPs. Hosts inside and outside a private network see different node IPs, and must still agree.
      */
     public static long of(Advertisement self, PeerView view, Set<NodeName> silent, Collection<Advertisement> adverts) {
         Map<NodeName, Ipv4> addresses = new HashMap<>(Map.of(self.name(), self.publicIp()));

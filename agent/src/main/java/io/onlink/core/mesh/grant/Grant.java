@@ -21,7 +21,7 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optio
     /** The largest number of node IPs in a grant. */
     public static final int MAX_NODE_IPS = 8;
 
-    /** An encoded grant stores the fingerprint of its node key as this many fake node IPs, 3 bytes in each. */
+    /** A node key's fingerprint is encoded as this many fake node IPs, so that agents without node keys accept it. */
     static final int KEY_ENTRIES = 5;
 
     /** The largest number of node IPs in a grant that names a node key. */

@@ -31,7 +31,7 @@ public final class GrantCodec {
     private static final int VERSION = 1;
     private static final int IPV6_VERSION = 2;
 
-    /** Is encoded for a grant without IPv4 subnets, as version 0.1.0 refuses an empty list. No host can use it. */
+    /** An unusable subnet that stands for "no IPv4 subnets" in a grant, as version 0.1.0 refuses an empty list. */
     private static final List<Prefix> NO_IPV4 = List.of(new Prefix(Ipv4.ANY, 32));
 
     private static final int FIRST_KEY_OCTET = 224;

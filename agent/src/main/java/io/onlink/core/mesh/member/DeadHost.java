@@ -38,8 +38,8 @@ public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) 
     }
 
     /**
-     * Returns whether monitoring still lists this dead host, which it does for an hour after the host's death. The hour
-     * before the death counts too, because the clock may have been set back.
+     * Returns whether monitoring still lists this dead host, which it does for an hour after the host's death. {@code
+     * now} may also be up to an hour earlier than {@code since}, because the wall clock may have been set back.
      */
     public boolean isListed(Instant now) {
         return Duration.between(since, now).abs().compareTo(LISTED) < 0;

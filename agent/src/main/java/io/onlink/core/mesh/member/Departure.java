@@ -16,12 +16,11 @@ public record Departure(Cause cause, long lostAt) implements PeerState.Reason {
     public enum Cause {
         /** The host's agent has announced that it leaves the mesh. */
         LEFT,
-        /** The host does not answer liveness probes, and this host does not consider itself isolated. */
+        /** The peer does not answer liveness probes, and this host does not consider itself isolated. */
         NO_ANSWER,
         /**
-         * A silent peer's hold has ended while it answered liveness probes only on the underlay, or also through the
-         * tunnel if {@code hold} is set explicitly. Or a peer that was restored from disk at startup has not answered
-         * in time.
+         * A silent peer's time has run out: its hold has ended, or it was restored from disk and has not answered in
+         * time. Answers through the tunnel stop the hold, unless the setting {@code hold} is given explicitly.
          */
         EXPIRED,
         /** Another, live host now has the departed host's node IP. */

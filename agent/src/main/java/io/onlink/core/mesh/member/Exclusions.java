@@ -21,8 +21,8 @@ public final class Exclusions {
     public static final int MAX_REMOVALS = 256;
 
     /**
-     * For this long after the removal of any host, no absent peer gets its routes back by answering a liveness probe.
-     * The time is long enough for at least one pass to apply the removal.
+     * For this long after the removal of any host, no absent peer gets its routes back, because a kernel's answer to a
+     * liveness probe does not prove membership. The time is long enough for a pass to apply the removal.
      */
     private static final Duration LATELY = Duration.ofSeconds(10);
 
@@ -99,7 +99,7 @@ public final class Exclusions {
         news = true;
     }
 
-    /** Returns whether a pass has yet to apply the removal of a host or the end of a rotation. */
+    /** Returns whether a host was removed, or a rotation has ended, since the loop last called {@link #takeNews}. */
     public synchronized boolean hasNews() {
         return news;
     }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * The order from one call of {@code onlink forget}, which tells all hosts to stop expecting some lost hosts back. Each
  * host carries the order out once, so it has no effect on a forgotten host that returns and dies again.
  *
- * @param number the order's serial number, 1 to {@value #MAX_NUMBER}; higher than all that the issuing host knew
+ * @param number the order's serial number, 1 to {@value #MAX_NUMBER}; above that of each order known to its issuer
  * @param names the hosts to forget, at least one
  * @param approval the authority's signature of the {@link #statement} in hexadecimal, or "-" if there is none
  */

@@ -4,7 +4,8 @@ package io.onlink.core.mesh.member;
  * A host without routes that the mesh does not wait for: it is short-lived, has left, or was forgotten. It may still
  * have the mesh key, so {@code onlink remove} needs its record.
  *
- * @param lostAt when the host was lost, in seconds since 1970; 0 if it left, was removed, or the mesh key has changed
+ * @param lostAt when the host was lost, in seconds since 1970. It is 0 if a rotation need not consider the host,
+ *     because the host has left or was removed, or the mesh key has changed since
  */
 public record FormerHost(KnownNode node, long lostAt) {
     /** Parses a line of the state file {@code former}, or throws {@link IllegalArgumentException}. */

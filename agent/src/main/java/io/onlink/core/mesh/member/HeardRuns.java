@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * Picks the run whose advertisement counts for each peer. Gossip can list several runs with one name: those before and
- * after a restart, an earlier run that only chose the peer's subnet, and the runs of another host with that name.
+ * after a restart, those of another host with that name, and a <em>search</em>. A search is the run in which a newcomer
+ * chooses its subnet, before it claims that subnet in a new run.
  */
 final class HeardRuns {
     private final Predicate<Advertisement> credible;
@@ -27,14 +28,14 @@ final class HeardRuns {
     private final List<Advertisement> others = new ArrayList<>();
 
     /**
-     * The host names, by boot id, of earlier runs of agents that have since left the mesh. Gossip still lists these
-     * runs as alive. The name must match too, because a member can copy a boot id.
+     * The runs that gossip still lists as alive, although a later run of the same agent has left the mesh. Each boot id
+     * maps to its host name, which must match too, because a member can copy a boot id.
      */
     private final Map<Long, NodeName> ended = new HashMap<>();
 
     /**
-     * By peer, the advertisements of finished runs that only chose the peer's subnet. They claim nothing and must be
-     * ignored, because gossip may list such a run for longer than the run that followed it.
+     * By peer, the advertisements that it sent as a newcomer, before it had its subnet. They must be ignored: gossip
+     * may list them for longer than the peer's later run, and they would then replace the peer's claim.
      */
     private final Map<NodeName, List<Advertisement>> endedSearches = new HashMap<>();
 
@@ -63,9 +64,8 @@ final class HeardRuns {
     }
 
     /**
-     * Notes that the sender of {@code advert} has left the mesh, which also ends the earlier runs of that agent. Gossip
-     * may list such a run as alive for some seconds if the agent was killed and restarted just before it left. When
-     * gossip drops that run, it counts as having left too.
+     * Notes that the sender of {@code advert} has left the mesh, so that its earlier runs count as left, not as silent,
+     * when gossip drops them. Gossip lists such a run for some seconds if the agent was killed and restarted.
      */
     void left(Advertisement advert) {
         heard.stream()
@@ -84,9 +84,9 @@ final class HeardRuns {
     }
 
     /**
-     * Returns the advertisement to store for a peer in place of {@code before} when gossip hears {@code advert}. A
-     * restarted agent that has no seniority yet keeps that of {@code before}. The result is empty if {@code advert}
-     * must be ignored, because it is from a finished run that only chose the peer's subnet.
+     * Returns what to store for a peer whose advertisement changes from {@code before} to {@code advert}. That is
+     * {@code advert}, with the seniority of {@code before} if the agent has restarted and has none yet. The result is
+     * empty if {@code advert} is outdated, because the peer sent it as a newcomer and has got its subnet since.
      */
     Optional<Advertisement> follow(Advertisement before, Advertisement advert) {
         if (endedSearches.getOrDefault(advert.name(), List.of()).contains(advert)) {
@@ -105,8 +105,10 @@ final class HeardRuns {
     }
 
     /**
-     * Marks each run that still seems to choose a subnet as finished if its host has a subnet already. An agent that
-     * has just started hears both runs at once. {@code claims} returns the current advertisement of a named peer.
+     * Marks each newcomer's advertisement as outdated if a later run of the same host already claims a subnet. If this
+     * agent has just started, it hears the two runs at once, and so {@link #follow} sees no change between them.
+     *
+     * @param claims returns the current advertisement of a named peer
      */
     void noteEndedSearches(Function<NodeName, Optional<Advertisement>> claims) {
         searches.stream()

@@ -32,7 +32,7 @@ public record HostEntry(KnownNode node, State state, long boot, Set<Feature> fea
         return node.name();
     }
 
-    /** Returns whether the host has lost its routes. */
+    /** Returns whether the host has lost its routes, whether or not it is expected back. */
     public boolean isGone() {
         return boot == 0;
     }

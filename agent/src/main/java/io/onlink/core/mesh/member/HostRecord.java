@@ -24,12 +24,12 @@ final class HostRecord {
     long boot;
 
     /**
-     * A serial number that sorts the hosts by the time of their loss. A host gets the next number when the routes to it
-     * are removed, when its subnets are reserved for its return, or when it changes from gone to former.
+     * A serial number that sorts lost hosts, so that a full list drops the oldest first. A host gets the next number
+     * when it loses its routes, when its subnets are reserved, and when it changes from gone to former.
      */
     long lossNumber;
 
-    /** The subnets that the host advertised last. It gets them back when it chooses a subnet, if they are free. */
+    /** The subnets that the host advertised last. As a newcomer, it may take them again if they are free. */
     List<Prefix> lastSubnets = List.of();
 
     /** The subnets that are kept for this host's return. They have no route to it, and new hosts avoid them. */
@@ -46,9 +46,8 @@ final class HostRecord {
     boolean saidToHaveLeft;
 
     /**
-     * For a host that is not expected to return, this is when the routes to it were removed or it ceased to be
-     * expected, in seconds since 1970. Such a host may still have the mesh key. The value is 0 if the host has left the
-     * mesh or was removed, or if the mesh key has changed since.
+     * When a former host lost its routes or ceased to be expected, in seconds since 1970. A rotation uses the time to
+     * find hosts that may still have the mesh key. It is 0 if the host has left or was removed, or the key has changed.
      */
     long lostAt;
 

@@ -62,7 +62,7 @@ public final class HostRegister {
     /** Records are kept for at most this many former hosts. Beyond that, the oldest record is deleted. */
     public static final int MAX_FORMER = 1024;
 
-    /** At most this many subnets are reported as reserved for lost hosts; those of the latest losses are preferred. */
+    /** {@link #reserved()} returns at most this many subnets. It leaves out those of the hosts that were lost first. */
     private static final int MAX_RESERVED = 2 * PeerView.MAX_MEMBERS;
 
     /** The register reports the changes that belong in {@code onlink history} to this listener. */
@@ -88,7 +88,11 @@ public final class HostRegister {
     private long losses;
     private boolean changed = true;
 
-    /** Loads the host records from {@code files}. A host that matches {@code removed} is never expected back. */
+    /**
+     * Loads the host records from {@code files}. A saved host that matches {@code removed} is not expected back. {@code
+     * clock} dates the records, and {@code listener} is told of changed node keys and of reserved subnets that are
+     * taken.
+     */
     public HostRegister(RegisterFiles files, Predicate<KnownNode> removed, InstantSource clock, Listener listener) {
         this.files = files;
         this.clock = clock;
@@ -103,8 +107,8 @@ public final class HostRegister {
     }
 
     /**
-     * Sets this host's own advertisement when the agent starts to manage routes. The register deletes any peer record
-     * with this host's name, and adds none from then on.
+     * Tells the register this host's own advertisement, when the agent starts to manage routes. A host is not its own
+     * peer, so the register deletes any record with this host's name, and never adds one.
      */
     public synchronized void startAs(Advertisement advert) {
         self = advert;
@@ -113,8 +117,10 @@ public final class HostRegister {
     }
 
     /**
-     * Notes that this host routes to the sender of {@code advert}. If that peer is lasting, it is expected back after
-     * any later outage. A forgotten peer is expected again only if {@code heard}, that is, if gossip hears its agent.
+     * Notes that this host routes to the sender of {@code advert}. A lasting peer is then expected back after an
+     * outage.
+     *
+     * @param heard whether gossip hears the peer's agent. Only that undoes an {@code onlink forget} of the peer
      */
     synchronized void routed(Advertisement advert, boolean heard) {
         if (self != null && advert.name().equals(self.name())) {
@@ -203,7 +209,8 @@ public final class HostRegister {
      * not list those hosts as dead. This method changes no route.
      *
      * @param boots the boot ids of the runs that are said to have left
-     * @param trusted whether also to free those hosts' reserved subnets, and to stop expecting the hosts back
+     * @param trusted whether the mesh believes such unproven reports. If so, the hosts are no longer expected back, and
+     *     their reserved subnets are freed
      */
     public synchronized void saidToHaveLeft(Set<Long> boots, boolean trusted) {
         for (HostRecord host : records.values()) {
@@ -266,7 +273,7 @@ public final class HostRegister {
         store();
     }
 
-    /** Stops expecting {@code host} back, and frees its subnets. {@code lostAt} is in seconds since 1970, or 0. */
+    /** Stops expecting {@code host} back, and frees its subnets. {@code lostAt} becomes {@link HostRecord#lostAt}. */
     private void end(HostRecord host, Cause cause, long lostAt) {
         if (host.isGone()) {
             ended.put(host.node.name(), cause);
@@ -456,7 +463,7 @@ public final class HostRegister {
                 .toList();
     }
 
-    /** Returns the subnets that are kept for hosts that are expected back. A host that chooses one avoids them. */
+    /** Returns the subnets that are reserved for hosts that are expected back, so that newcomers avoid them. */
     public synchronized ReservedSubnets reserved() {
         if (reserved == null) {
             List<Reserved> all = new ArrayList<>();

@@ -27,8 +27,10 @@ final class KeyExpiry {
     }
 
     /**
-     * Returns why a silent peer keeps its routes, given the result {@code known} of its liveness probe. Returns nothing
-     * if the peer is expelled, because it has not proven in time that it has a remaining mesh key.
+     * Returns why a silent peer keeps its routes; empty if it has not proven in time that it has a remaining mesh key.
+     *
+     * @param known the reason to keep the routes that the peer's liveness probe has given
+     * @param silentSince when gossip stopped hearing the peer. Its time for the proof does not start earlier
      */
     Optional<Silence> judge(Advertisement advert, Silence known, long silentSince, long now) {
         OptionalLong deletedAt = proofs.unprovenSince(advert);

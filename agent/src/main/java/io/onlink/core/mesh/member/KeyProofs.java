@@ -29,14 +29,14 @@ public final class KeyProofs {
     public static final Duration GRACE = Duration.ofSeconds(18);
 
     /**
-     * A deleted mesh key is forgotten only this long after all peers have proven that they have a remaining key. That
-     * leaves time to save the checked list of peers first.
+     * The check after a key deletion ends this long after all peers have proven that they have a remaining mesh key.
+     * The delay lets the agent save its peers first, so that a restart does not restore an unproven one.
      */
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
     /**
-     * This marker is saved among the fingerprints of the mesh keys once all peers have been checked after a key was
-     * deleted. It tells all later runs that each new peer must still prove that it has a remaining key.
+     * This marker is saved among the key fingerprints once the check after a key deletion has ended. It makes later
+     * runs demand a proof from each new peer, because gossip could still report a host that has only the deleted key.
      */
     private static final String DELETED = "deleted";
 
@@ -46,7 +46,7 @@ public final class KeyProofs {
     /** Fingerprints of deleted mesh keys that a peer may still use. They are saved, so a restart resumes the check. */
     private final Set<String> pending = new HashSet<>();
 
-    /** True once a mesh key was deleted and all peers then proved a remaining key, in this run or an earlier one. */
+    /** True once all peers have passed the check after a key deletion, in any run. Saved peers then need no proof. */
     private boolean checked;
 
     private final Set<Ipv4> proven = new HashSet<>();
@@ -122,8 +122,8 @@ public final class KeyProofs {
     }
 
     /**
-     * Exempts a peer from proving again that it has a current mesh key, because it was restored from disk or returns
-     * from being absent. Does nothing while the peers are still being checked after the deletion of a key.
+     * Counts a peer that is restored from disk, or returns from absence, as having a current mesh key, because it
+     * proved that before. Does nothing while the peers are still being checked after the deletion of a key.
      */
     synchronized void restored(Advertisement advert) {
         if (checked && !isPending()) {
@@ -132,8 +132,8 @@ public final class KeyProofs {
     }
 
     /**
-     * Returns whether the peer may be saved for the agent's next run. It must not be if it has yet to prove that it has
-     * a current mesh key, unless the check after a key deletion is unfinished: only then does that run check it.
+     * Returns whether the peer may be saved for the agent's next run. A peer that still owes proof of a current mesh
+     * key is saved only while {@link #isPending} is true. At other times, the next run would trust it unchecked.
      */
     public synchronized boolean mayStore(Advertisement advert) {
         return isPending() || unprovenSince(advert).isEmpty();
@@ -156,10 +156,10 @@ public final class KeyProofs {
     }
 
     /**
-     * Finishes the check that follows the deletion of a mesh key, ten seconds after all {@code peers} have proven that
-     * they have a remaining key.
+     * Is called after each pass. Ends the check that follows the deletion of a mesh key, once all {@code peers} have
+     * been proven to have a remaining key for ten seconds.
      *
-     * @param applied whether the kernel has routes only to {@code peers}
+     * @param applied whether the pass has left the kernel with routes only to {@code peers}
      */
     public synchronized void afterPass(Collection<Advertisement> peers, boolean applied, long now) {
         if (deletedAt.isEmpty()) {

@@ -19,7 +19,7 @@ public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Grant
     /** Stands for a missing node key or signature in a line of text. */
     public static final String NONE = "-";
 
-    /** Whether a host has no grant, one for any node key, or one for its own. Files and messages use these names. */
+    /** The kind of a host's grant: none, valid for any node key, or for one only. Files and messages use the names. */
     public enum Granted {
         NO,
         ANY_KEY,

@@ -18,8 +18,8 @@ public final class LivenessTiming {
     public static final int LATE_MILLIS = 1500;
 
     /**
-     * A liveness probe waits at least this long for an answer. If the network suddenly delays packets by 3 s, the
-     * answers to three attempts still arrive in time.
+     * A liveness probe waits at least this long for an answer. That leaves time for the answers to its first three
+     * packets, even if the network suddenly delays them by 3 s.
      */
     public static final int LEAST_MILLIS = 3750;
 
@@ -27,8 +27,9 @@ public final class LivenessTiming {
     public static final int MOST_MILLIS = 5000;
 
     /**
-     * A failed liveness probe counts as a death only if another node was heard within this time after it began; else
-     * this host may be isolated. Attempts go on, so a network fault that ends in between does not look like a death.
+     * A failed liveness probe counts as a death only if another node was heard within this time after the probe began.
+     * Otherwise this host may be isolated. The probe still sends packets after this time, when the network is known to
+     * work.
      */
     public static final int HEARD_MILLIS = 1000;
 
@@ -41,8 +42,8 @@ public final class LivenessTiming {
     public static final int APART_MILLIS = 250;
 
     /**
-     * Trials to a silent host pause for this long after its kernel has answered a probe with an ICMP error. They would
-     * use up the rate-limited ICMP errors that the next liveness probe needs.
+     * Trials to a silent host pause for this long after its kernel has answered a probe with an ICMP error. A kernel
+     * limits the rate of such errors, and the trials could leave none for the next liveness probe.
      */
     public static final Duration TRIALS_PAUSE = Duration.ofSeconds(4);
 

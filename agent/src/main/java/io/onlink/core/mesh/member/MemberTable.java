@@ -58,8 +58,8 @@ public final class MemberTable {
      * @param hold how long the routes stay if the peer's host answers liveness probes on the underlay only
      * @param holdLimitsTunnel whether {@code hold} also applies to a host that answers through the tunnel
      * @param keepWhenIsolated whether the routes stay while this host hears no peer at all
-     * @param credible tests whether an advertisement has a usable node IP, valid counters and, if required, an
-     *     approval. An advertisement that fails does not count as hearing its sender
+     * @param credible tests that an advertisement obeys the mesh's {@code ClaimPolicy} and does not use this host's
+     *     node IP. An advertisement that fails does not count as hearing its sender
      */
     public record Policy(
             Duration hold, boolean holdLimitsTunnel, boolean keepWhenIsolated, Predicate<Advertisement> credible) {}
@@ -91,15 +91,19 @@ public final class MemberTable {
         }
     }
 
-    /** Is told at once when a peer advertises no subnet or loses its routes, which a later pass could miss. */
+    /**
+     * Tells the code that answers newcomers at once when a peer advertises no subnet or loses its routes. A pass could
+     * miss such an event, because it sees only the latest state.
+     */
     public interface Observer {
         /**
-         * Reports that a peer's advertisement {@code now} has no subnet. {@code before} is its previous one, if any,
-         * and otherwise the same as {@code now}.
+         * Is called when gossip hears a peer that has no subnet in its advertisement {@code now}.
+         *
+         * @param before the peer's previous advertisement; the same as {@code now} if this host did not route to it
          */
         default void claimsNothing(Advertisement before, Advertisement now) {}
 
-        /** Notes that this host has stopped routing to the named peer. */
+        /** Is called when this host stops routing to the named peer. */
         default void lost(NodeName name) {}
     }
 
@@ -135,8 +139,8 @@ public final class MemberTable {
     private int left;
 
     /**
-     * True while this host seems isolated: nobody was heard during the last liveness probe, and gossip has heard no
-     * silent peer again since. Liveness probes are then sent at a lower rate.
+     * True while this host seems isolated, which slows down its liveness probes. It is set when a probe fails and no
+     * other host was heard either. Any other result clears it, and so does gossip that hears a silent peer again.
      */
     private boolean alone;
 
@@ -355,7 +359,10 @@ public final class MemberTable {
         return silence;
     }
 
-    /** Marks a peer's liveness probe as finished. Returns why its routes stay; empty if its host seems dead. */
+    /**
+     * Marks a peer's liveness probe as finished, and updates {@link #alone}. Returns the reason that {@code answer}
+     * gives to keep the peer's routes; empty if the peer's host seems dead.
+     */
     private Optional<Silence> closeQuestion(Silent peer, Reachability answer) {
         boolean othersAnswer = lastAnswerAt.isPresent()
                 && !peer.name().equals(lastAnswerOf)
@@ -369,7 +376,10 @@ public final class MemberTable {
         return found;
     }
 
-    /** Records whether a silent peer's host has answered a liveness probe, and starts or stops the peer's hold. */
+    /**
+     * Applies {@code known}, the outcome of a liveness probe after which the peer keeps its routes. Notes the time if
+     * the host has answered. Starts the hold if it applies to that outcome, and otherwise cancels it.
+     */
     private void noteSilence(Silent peer, Silence known, long now) {
         if (known == Silence.REACHABLE || known == Silence.UNDERLAY) {
             lastAnswerAt = OptionalLong.of(now);
@@ -463,8 +473,8 @@ public final class MemberTable {
     }
 
     /**
-     * Drops a peer whose machine is known to be deleted, and returns true. Does nothing and returns false if the peer
-     * is unknown, is alive, or is silent with another run than that of {@code advert}.
+     * Drops the peer that sent {@code advert}, because its machine is known to be deleted. Only an absent peer, or a
+     * silent peer with the boot id of {@code advert}, is dropped. Returns whether the peer was dropped.
      */
     public boolean deleted(Advertisement advert, long now) {
         PeerRecord peer = records.get(advert.name());
@@ -538,8 +548,10 @@ public final class MemberTable {
 
     /**
      * Returns whether to remove the routes that this agent found in the kernel at startup, because they might lead to
-     * hosts that have only a deleted mesh key. Call it only if a mesh key was deleted on this host, and gossip has
-     * reached no other host in the 18 s ({@link KeyProofs#GRACE}) since this agent noticed that.
+     * hosts that have only a deleted mesh key. They stay if this host has peers, or assumes that it is isolated.
+     *
+     * <p>Call this method only if gossip has reached no other host in the 18 s ({@link KeyProofs#GRACE}) since this
+     * agent noticed the deletion of a mesh key.
      *
      * @param hosts the number of hosts that those routes lead to
      */
@@ -615,8 +627,8 @@ public final class MemberTable {
 
     /**
      * Returns the advertisements from which a pass decides who owns which subnet. They include duplicate names and
-     * invalid claims, which the pass rejects. A silent peer is returned without its seniority once it has been silent
-     * for the hold, or if it has been absent. This lets a live host take over its subnet.
+     * invalid claims, which the pass rejects. A peer that has been silent for the hold, or is silent after returning
+     * from absence, is returned without its seniority. This lets a live host take over its subnet.
      */
     public List<Advertisement> claims(long now) {
         List<Advertisement> adverts = new ArrayList<>(runs.others());
@@ -628,8 +640,8 @@ public final class MemberTable {
     }
 
     /**
-     * Returns the form of {@code advert} to use when choosing among the gateways of one outside network. If its sender
-     * has not answered a liveness probe in time, the result has no seniority, so that another gateway is preferred.
+     * Returns {@code advert} with the seniority that counts when choosing among the gateways of one outside network. A
+     * gateway that has not answered a liveness probe in time gets no seniority, so that another one is preferred.
      */
     public Advertisement advertised(Advertisement advert) {
         PeerRecord peer = routed(advert.name());
@@ -699,7 +711,7 @@ public final class MemberTable {
         return records.get(name) instanceof Silent peer && peer.cached;
     }
 
-    /** Returns how many peers have left, were removed or were deleted since the agent's start. */
+    /** Counts the peers that left, were removed from the mesh or had their machine deleted since this agent started. */
     public int left() {
         return left;
     }

@@ -52,8 +52,8 @@ public final class NodeKeyCheck {
     static final Duration QUIET = Duration.ofSeconds(10);
 
     /**
-     * For this long after the mesh key is changed, a host that was not among the new key's recipients must prove that
-     * it has that key. After this time, gossip has dropped the hosts that have only the old key.
+     * For this long after a rotation, a host that is not known to have the new mesh key gets routes only if its agent
+     * answers a request to confirm its advertisement. Later, gossip has dropped all hosts with only the old key.
      */
     static final Duration AFTER_ROTATION = Duration.ofMinutes(1);
 
@@ -83,9 +83,12 @@ public final class NodeKeyCheck {
     private record Question(Advertisement advert, Advertisement known, Doubt doubt) {}
 
     /**
-     * Creates a filter against forged advertisements. The callback {@code confirm} asks the agent at a new
-     * advertisement's address to confirm having sent it. Its first argument is the new advertisement. Its second is the
-     * accepted advertisement that would be replaced, or the first argument again if no replacement is being checked.
+     * Creates a filter against forged advertisements.
+     *
+     * @param members has the accepted advertisements, with which new ones are compared
+     * @param rules says whether an advertisement's grant requires a certain node key
+     * @param confirm asks the sender of its first argument to confirm having sent it. The second argument is the
+     *     accepted advertisement that the first would replace, or else the first again
      */
     public NodeKeyCheck(
             MemberTable members,
@@ -179,15 +182,15 @@ public final class NodeKeyCheck {
         return unconfirmed;
     }
 
-    /** Sorts one list of members into authentic and possibly forged advertisements, for one call of {@link #filter}. */
+    /**
+     * The working state of one call of {@link #filter}, which sorts gossip's members into authentic and possibly forged
+     * ones. It is not a pass of the loop.
+     */
     private final class Pass {
         final List<Advertisement> alive = new ArrayList<>();
         final List<Advertisement> winners = new ArrayList<>();
 
-        /**
-         * The accepted advertisements whose host name another advertisement in the filter's result also uses. The
-         * result must contain both, so that the member table's rules for duplicate names pick the accepted one.
-         */
+        /** The accepted advertisements that compete with another one for their host name; see {@link #addPreferred}. */
         final Set<Advertisement> preferred = new HashSet<>();
 
         final List<Advertisement> removed = new ArrayList<>();
@@ -238,8 +241,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Puts an accepted advertisement back into the filter's result if a member has overwritten it in gossip and
-         * another advertisement uses its host name. Otherwise, the member table would route by that other one.
+         * Adds each advertisement in {@link #preferred} to the filter's result, unless its run is there already. It can
+         * be missing if a forgery has replaced it in gossip. Its competitor would then win the host name.
          */
         void addPreferred() {
             if (!preferred.isEmpty()) {
@@ -264,7 +267,10 @@ public final class NodeKeyCheck {
             }
         }
 
-        /** Returns whether both advertisements are equal. Seniority is ignored if {@code advert} has none yet. */
+        /**
+         * Returns whether {@code advert} equals the accepted advertisement {@code known}. Seniority is ignored if it is
+         * 0 in {@code advert}, because the member table keeps the old seniority for an agent that has just restarted.
+         */
         @SuppressWarnings("ReferenceEquality") // An unchanged advertisement is usually the same object.
         private boolean isSame(Advertisement advert, Advertisement known) {
             return advert == known
@@ -277,9 +283,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether {@code advert} may use its node IP. A node IP belongs to the node key that was accepted for
-         * it, also across agent restarts. An advertisement without that key's signature counts only if the agent at
-         * that node IP confirms having sent it.
+         * Returns whether {@code advert} may use its node IP. If a peer with a node key has that IP, either that key
+         * must have signed {@code advert}, or the agent at that IP must confirm having sent it.
          *
          * @param named the already accepted advertisement with the same host name, if any
          */
@@ -363,8 +368,8 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns advice on how to free the name of a host that is gone for good. With grants, the advice avoids {@code
-         * onlink remove}, which would also revoke the grant of the replacing host.
+         * Returns the end of a duplicate-name message: the command that frees {@code name} if its first owner is gone
+         * for good. With grants, that is not {@code onlink remove}, which would also revoke the new owner's grant.
          */
         private String ifGone(NodeName name) {
             return ". If the first host is gone for good, run "
@@ -375,12 +380,11 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Returns whether the agent at the advertised address has confirmed that it sent {@code advert}. If not, that
-         * agent is asked to. No agent is asked, and the result is false, if the two advertisements differ and the
-         * sender of either is behind shared NAT.
+         * Returns whether the sender of {@code advert} has confirmed having sent it. If not, withholds {@code advert}
+         * and asks the sender. A replacement is refused without asking if either sender is behind shared NAT.
          *
-         * @param known the accepted advertisement that {@code advert} would replace, or {@code advert} itself if no
-         *     replacement is being checked
+         * @param known the accepted advertisement that {@code advert} would replace, or else {@code advert} itself
+         * @param reason the text of the rejection if no confirmation comes; empty to report no rejection
          */
         private boolean confirmOrAsk(Advertisement advert, Advertisement known, String reason) {
             if (!advert.equals(known) && (advert.hasPlaceholder() || known.hasPlaceholder())) {
@@ -407,8 +411,10 @@ public final class NodeKeyCheck {
         }
 
         /**
-         * Withholds {@code advert} as possibly forged, and reports {@code reason} if that lasts ten seconds. If it has
-         * overwritten the accepted advertisement {@code known} in gossip, the filter passes {@code known} in its place.
+         * Withholds {@code advert} as possibly forged, and reports {@code reason} if that lasts ten seconds. If the
+         * accepted advertisement {@code known} has the same boot id, it goes into the filter's result instead.
+         *
+         * @return since when {@code advert} is withheld, and when to ask its sender for a confirmation
          */
         private Doubt doubt(Advertisement advert, @Nullable Advertisement known, String reason) {
             Doubt doubt = doubts.getOrDefault(advert.boot(), new Doubt(now, now));
