@@ -24,8 +24,10 @@ public final class EventQueue {
      * All events that one call of {@code take} hands to the loop. Each flag says whether its event has occurred.
      *
      * @param gossip the newest list of members; null if none has arrived
+     * @param answers the results of liveness probes
      * @param deleted silent peers whose machines were deleted
      * @param confirmed advertisements whose agents have confirmed that they are not forged
+     * @param pathsChanged whether a path's MTU or another input of a pass has changed
      * @param overrun whether the kernel has dropped netlink notifications
      */
     public record Batch(
@@ -73,7 +75,7 @@ public final class EventQueue {
         add(() -> gossip = snapshot);
     }
 
-    /** Queues a member list for the loop. Its news reached this host at {@code eventAt} (monotonic nanoseconds). */
+    /** Queues a member list whose news reached this host at {@code eventAt}. Both times are monotonic nanoseconds. */
     public void gossip(MembershipSnapshot snapshot, long eventAt, long now) {
         add(() -> {
             gossip = snapshot;

@@ -22,9 +22,9 @@ final class LoopProblems {
     /**
      * Returns the problems that the status shows after a pass, such as a refused route or a duplicate name.
      *
-     * @param result null if the kernel could not be read or written. The changes that it refused earlier then still
-     *     count
+     * @param result null if the pass could not read or write the kernel; earlier refusals then stay in the list
      * @param broken the error text if {@code result} is null
+     * @param claim tells whether another host uses this host's name
      */
     List<Problem> after(@Nullable ReconcileResult result, String broken, MemberTable members, LocalClaim claim) {
         List<Problem> problems = new ArrayList<>();
@@ -66,7 +66,7 @@ final class LoopProblems {
         return problems;
     }
 
-    /** Notes the new hosts that get no routes until they prove the new mesh key. Returns whether they changed. */
+    /** Sets the new hosts that the status lists as yet to prove the new mesh key. Returns whether the list changed. */
     boolean unconfirmed(List<NodeName> names) {
         boolean changed = !names.equals(unconfirmed);
         unconfirmed = names;

@@ -13,6 +13,7 @@ public interface Newcomers extends MemberTable.Observer {
      * Tells the newcomers whose wanted subnets are free that this host agrees. Returns the objections: the subnets that
      * this host's advertisement must show as taken.
      *
+     * @param own holds this host's advertisement and subnets
      * @param adverts the advertisements of all other hosts
      * @param routed the peers that this host routes to
      * @param complete whether gossip has learned all members

@@ -27,8 +27,8 @@ import java.util.Set;
  * @param links the node IP, and the desired state of the tunnel and the bridge
  * @param lans the existing networks that this node offers while it has a link to them
  * @param rules what a node of this mesh may claim
- * @param hold how long routes stay when a peer's host answers on the underlay only. Also how long routes of the
- *     previous run stay after gossip has first learned all members
+ * @param hold how long a silent peer keeps its routes if its host answers liveness probes only on the underlay. Routes
+ *     of the previous run also stay this long after gossip has first learned all members
  * @param holdLimitsTunnel whether {@code hold} also applies to silent peers whose hosts answer through the tunnel
  * @param keepWhenIsolated whether all routes stay while no other node is heard
  * @param resync the longest time between two passes
@@ -65,8 +65,8 @@ public record NodeSettings(
         Optional<NodeKeyPair> nodeKey) {
     /**
      * Returns the LANs, MTU, metrics port and site that this node advertises, given the kernel's state in {@code dump}.
-     * The tunnel's MTU is included only with an IPv6 subnet. IPv4 probes find a peer's smaller MTU themselves, but IPv6
-     * probes may not, because routers may fragment their outer packets.
+     * Only a node with an IPv6 subnet advertises its tunnel's MTU. Peers can measure that MTU with IPv4 probes, but not
+     * reliably with IPv6 probes, whose outer packets a router may fragment.
      */
     public Attachment attachment(Dump dump) {
         int mtu = links.subnet(Family.IPV6)

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param repairs the changes that undid what another program did
  * @param newMtu the tunnel's new MTU, if the underlay's MTU has changed
  * @param news what gossip reported before the pass
- * @param peers the hops and the agent of each peer; after a failed pass, the hops are those of the pass before
- * @param paths gives the path probes' newest results, on any thread. A result that affects no route causes no pass
+ * @param peers finds each peer's current run, and the ways to that peer that the last successful pass chose
+ * @param paths a live view of the path probes' results, for any thread. Results can change without a new pass
  */
 public record PassReport(
         Trigger trigger,
@@ -62,7 +62,7 @@ public record PassReport(
         return trigger == Trigger.TIMER && result != null && result.applied().isEmpty() && endsAs(before);
     }
 
-    /** Returns whether this pass repaired only deleted routes, and kept the peers, hops and links of {@code before}. */
+    /** Returns whether this pass only put back deleted routes; its peers, hops and links are as in {@code before}. */
     public boolean onlyRestoresRoutes(@Nullable PassReport before) {
         return !repairs.isEmpty() && repairs.stream().allMatch(Change.AddRoute.class::isInstance) && endsAs(before);
     }
@@ -95,11 +95,10 @@ public record PassReport(
      *
      * @param alive the advertisements of all other members that gossip considers alive
      * @param known one advertisement for each alive or silent peer
-     * @param absent the last claims of the hosts that have lost their routes, and may get them back without their
-     *     agents
+     * @param absent the last advertisements of the absent peers, whose routes return if they answer a liveness probe
      * @param left the boot ids of the runs that gossip has seen leave
      * @param eventAt when the first gossip for this pass arrived, by {@link System#nanoTime}; empty if none did
-     * @param departed the members that left or were removed
+     * @param departed the peers that have just lost their routes or are no longer expected back, each with the cause
      * @param rejections the refused claims that this pass has logged: at most one a minute for each member and reason
      */
     public record News(

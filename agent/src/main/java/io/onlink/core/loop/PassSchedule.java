@@ -29,7 +29,7 @@ final class PassSchedule {
         this.restUntil = now;
     }
 
-    /** Notes the advertisements ({@code goal}) of the next pass. If they changed, the retry backoff starts again. */
+    /** Resets the retry backoff if {@code goal}, the advertisements that a pass wants routes for, has changed. */
     void wants(Object goal) {
         retries.wants(goal);
     }
@@ -48,7 +48,7 @@ final class PassSchedule {
      * Schedules the resync or retry after a pass, and makes the loop wait 0.1 ms per peer before it takes more events.
      *
      * @param result null if the pass has failed
-     * @param linksDueAt when carriers need a pass, for example to delete an unused link; in monotonic nanoseconds
+     * @param linksDueAt when a pass must run to update the carriers' links, such as to delete an unused one
      */
     void passed(@Nullable ReconcileResult result, OptionalLong linksDueAt, int peers, long now) {
         restUntil = now + REST.toNanos() * peers;

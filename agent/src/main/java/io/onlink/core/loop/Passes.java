@@ -42,7 +42,7 @@ final class Passes {
     private List<Hop> hops = List.of();
     private @Nullable List<Advertisement> storedPeers;
 
-    /** Says what one pass has changed in the kernel. {@code result} is null if reading or writing it has failed. */
+    /** Holds the {@link PassReport}'s values that come from updating the kernel. On failure, {@code result} is null. */
     private record Outcome(
             @Nullable ReconcileResult result,
             List<Change> repairs,
@@ -67,6 +67,7 @@ final class Passes {
      *
      * @param overrun whether the kernel has dropped netlink notifications
      * @param gossipAt when the first gossip that led to this pass arrived, in monotonic nanoseconds; empty if none did
+     * @param schedule gets the advertisements of this pass, so that a change in them resets its retry backoff
      */
     PassReport run(Trigger trigger, boolean overrun, OptionalLong gossipAt, PassSchedule schedule) {
         long start = context.clock().getAsLong();
@@ -171,9 +172,9 @@ final class Passes {
     }
 
     /**
-     * Saves the peers that this host routes to, for the agent's next start. An empty list normally does not replace the
-     * saved one, because this host may only be isolated. An empty list is saved after a peer has left the mesh or a
-     * mesh key was deleted, so that a restart restores no routes to peers that have left or have only the deleted key.
+     * Saves the peers that this host routes to, so that the agent's next start can restore their routes. An empty list
+     * is normally not saved, because this host may only be isolated. It is saved after a peer has left or a mesh key
+     * was deleted, because the old routes must not return then.
      */
     private void storePeers() {
         boolean keyDeleted = context.memory().keyProofs().isPending();

@@ -50,9 +50,9 @@ final class PeerEvidence implements MemberTable.Evidence {
     }
 
     /**
-     * Returns whether the routes to a lost host must stay removed even if its kernel answers a probe. The routes must
-     * stay removed if {@code host} was removed from the mesh, and for all hosts shortly after any removal or the
-     * deletion of a mesh key, because a kernel's answer does not prove membership.
+     * Returns whether a lost host must stay without routes even if its kernel answers a liveness probe. That is so if
+     * {@code host} was removed from the mesh. It is so for every host shortly after any removal or the deletion of a
+     * mesh key, because a kernel's answer does not prove membership.
      */
     @Override
     public boolean mustNotReturn(Advertisement host) {

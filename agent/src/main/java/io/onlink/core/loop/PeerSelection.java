@@ -26,8 +26,8 @@ final class PeerSelection {
     private @Nullable Decided decided;
 
     /**
-     * Caches which peers this host routes to ({@code view}). The other components are the inputs from which {@code
-     * view} was computed. Most passes have the same inputs as the pass before.
+     * Caches which peers this host routes to ({@code view}), with the inputs of that decision, which rarely change.
+     * {@code yielding} names the silent gateways that should leave their LANs to a standby.
      */
     private record Decided(LocalConstraints here, List<Advertisement> adverts, Set<NodeName> yielding, PeerView view) {}
 
@@ -61,8 +61,8 @@ final class PeerSelection {
     }
 
     /**
-     * Returns whether the cached decision on which peers get routes is still valid. It is if {@code adverts} are
-     * unchanged, and so is the set of LAN gateways that have not answered a liveness probe in time.
+     * Returns whether the cached decision on which peers get routes is still valid. It becomes invalid when {@code
+     * adverts} change, or when a silent gateway starts or stops leaving its LAN to a standby.
      */
     boolean hasDecided(List<Advertisement> adverts) {
         return decided != null && decided.yielding.equals(members.yielding()) && decided.adverts.equals(adverts);
@@ -128,9 +128,8 @@ final class PeerSelection {
     }
 
     /**
-     * Returns whether {@code dst} lies in the ranges in which peers may advertise LANs, and contains a member's node
-     * IP. A route to such a prefix, left by the agent's previous run, could divert that member's underlay traffic into
-     * a tunnel.
+     * Returns whether {@code dst} lies within the setting {@code accept-lans}, and contains a member's node IP. If the
+     * agent's previous run has left a route to it, that route could divert the member's underlay traffic into a tunnel.
      */
     private boolean coversAMember(Prefix dst) {
         return settings.rules().networks().accepted().stream().anyMatch(lan -> lan.contains(dst))

@@ -14,7 +14,7 @@ final class RepairBackoff {
     /** While another program keeps undoing Onlink's changes, the delay between repairs doubles up to this limit. */
     static final Duration LONGEST = Duration.ofSeconds(1);
 
-    /** After a slow pass, kernel notifications wait at most this long: the process may only have been paused. */
+    /** Caps the delay that {@link #SHARE} demands after a slow pass, because the process may only have been paused. */
     static final Duration LONGEST_AFTER_SLOW_PASS = Duration.ofSeconds(5);
 
     /** Passes that kernel notifications cause may take at most 1/SHARE of the loop's time. */
@@ -35,11 +35,12 @@ final class RepairBackoff {
     }
 
     /**
-     * Computes, after a pass, how long the loop waits before a kernel notification may cause the next pass.
+     * Records a finished pass, and sets the {@link #pause} before a kernel notification may cause the next pass.
      *
      * @param repair whether only notifications asked for the pass, and it had to change something
      * @param tookNanos the duration of the pass
-     * @return whether the delay has just reached its maximum: another program keeps undoing the changes
+     * @return whether repeated repairs have just raised the pause to {@link #LONGEST}: another program keeps undoing
+     *     them
      */
     boolean after(boolean repair, long tookNanos, long now) {
         long before = delay;

@@ -35,7 +35,7 @@ final class RetrySchedule {
         this.next = nowNanos;
     }
 
-    /** Notes the advertisements ({@code goal}) of the next pass. If they changed, the retry backoff starts again. */
+    /** Resets the retry backoff if {@code goal}, the advertisements that a pass wants routes for, has changed. */
     void wants(Object goal) {
         if (!goal.equals(wanted)) {
             failures = 0;

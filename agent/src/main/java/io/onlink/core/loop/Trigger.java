@@ -5,7 +5,7 @@ import java.util.Locale;
 /** Says what has caused a pass. */
 public enum Trigger {
     STARTUP("at the start"),
-    /** The pass was caused by news from gossip, from a probe or from a feature. */
+    /** The pass was caused by gossip, by the result of a probe, or by a request from another part of the agent. */
     EVENT("after news from the mesh"),
     /** The pass was caused by the kernel's notification of a change, for example to a link or a route. */
     NETLINK("after a change on this host"),

@@ -84,8 +84,8 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
     }
 
     /**
-     * Returns the node's address as seen from outside its private network. For a node behind NAT, that node itself and
-     * its neighbours in the private network have the private address as {@link #nodeIp} instead.
+     * Returns the node's address as seen from outside its private network. It differs from {@link #nodeIp} only if the
+     * node is behind NAT and this host is in the same private network.
      */
     public Ipv4 publicIp() {
         return attachment().site().nat().map(Site.Nat::publicIp).orElse(nodeIp());
@@ -97,8 +97,8 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
     }
 
     /**
-     * Returns whether the node is behind shared NAT, where no outside host can connect to it. The node's feature bit
-     * for that counts only if its public address is in {@link Placeholder#RANGE}, because peers make it unreachable.
+     * Returns whether the node is behind shared NAT, where no outside host can connect to it. Its public address must
+     * lie in {@link Placeholder#RANGE} too, because peers refuse all packets to the public address of such a node.
      */
     public boolean isBehindSharedNat() {
         return attachment().site().nat().isPresent()
@@ -170,7 +170,7 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return new Advertisement(name, run, claim.at(address), capabilities);
     }
 
-    /** Returns a copy that claims and offers nothing: it has no subnets, LANs, instances or seniority. */
+    /** Returns a copy that cannot get routes or outrank a claim: it has no subnets, LANs, instances or seniority. */
     public Advertisement withoutRights() {
         Claim nothing = new Claim(nodeIp(), List.of(), 0, grant(), false, Reservations.NONE);
         Attachment onlySite = new Attachment(List.of(), 0, 0, 0, attachment().site());

@@ -41,23 +41,23 @@ public enum Feature {
     EPHEMERAL(14),
     /** The node does not expect lost short-lived hosts back, and forgets a host when {@code onlink forget} says so. */
     FORGETS(15),
-    /** The node accepts IPv6 trials from one source address per carrier, so they pass reverse path filters. */
+    /** The node accepts IPv6 trials that a peer sends from one address per carrier, to pass reverse path filters. */
     TRIAL_SOURCES(16),
     /** The node lowers the MTU of its route to a peer until its probes reach that peer unfragmented. */
     AVOIDS_FRAGMENTS(17),
     /** The node has a bridge for its workloads, with the first host address of the node's subnet. */
     BRIDGE(18),
-    /** The node is a newcomer, and takes its wanted subnet sooner if all members agree with a {@code SUBNET_ACK}. */
+    /** The node is a newcomer, and stops waiting for objections to its subnet once all members have agreed to it. */
     AWAITS_ACKNOWLEDGEMENTS(19),
     /** When a peer reports that its probes to the node get no reply, the node probes that peer at once. */
     CHECKS_BACK(20),
-    /** The node is behind shared NAT, advertises a placeholder, and opens a connection on request (frame type 19). */
+    /** The node is behind shared NAT, advertises a placeholder, and connects to a peer on its {@code CALL_BACK}. */
     BEHIND_SHARED_NAT(21),
-    /** The node answers hosts behind shared NAT at their source, and passes on frame types 17 and 18 for them. */
+    /** The node supports hosts behind shared NAT: it replies to their packets' source, and forwards their frames. */
     KNOWS_SHARED_NAT(22),
     /** A name server at the node's IPv4 tunnel address answers for the node's workloads. */
     DNS(23),
-    /** The node is a newcomer. If no subnet is free, it takes the oldest one reserved for a host without routes. */
+    /** The newcomer knows that subnets are reserved for hosts without routes. If none is free, it takes the oldest. */
     KNOWS_RESERVATIONS(24),
     /** When the node learns that a host was removed or forgotten by a command, it tells other members. */
     PASSES_NEWS(25);

@@ -20,12 +20,12 @@ public record Identity(NodeKey key, long revision, Ipv4 gossipIp, byte[] encoded
     public static final int SIGNATURE_FIELD = 3 + NodeKey.SIGNATURE;
 
     /**
-     * The bytes that must precede an advertisement's signature: its protobuf tag and length. With another length, the
-     * signature's bytes would parse as fields.
+     * The protobuf tag and length that must precede an advertisement's signature. They are not signed, so they are
+     * compared: a forged shorter length would make a decoder read the rest of the signature as further fields.
      */
     private static final byte[] HEAD = {(byte) 0xba, 0x01, NodeKey.SIGNATURE};
 
-    /** Creates the part of an advertisement that names the sender's node key, without a signature. */
+    /** Creates an identity that is not signed yet. The parameters are those of the {@link Identity} record. */
     public Identity(NodeKey key, long revision, Ipv4 gossipIp) {
         this(key, revision, gossipIp, new byte[0]);
     }

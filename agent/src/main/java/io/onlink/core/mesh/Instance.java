@@ -17,13 +17,13 @@ public record Instance(String service, List<Ip> addresses, Role role) {
     public enum Role {
         /** The instance is one of any number that DNS returns together for the service's name. */
         REPLICA,
-        /** A replica whose container has the service's name as an alias. The same alias on two hosts gets a note. */
+        /** A replica that is named by its container's alias. The user is told if several hosts use the same alias. */
         ALIAS,
         /** The service allows only one active instance, and this is the instance that DNS answers with. */
         SINGLE,
         /**
-         * The instance assumes that it is the only active one, but its host has not heard the peers yet. DNS answers
-         * with it, unless another instance is {@link #SINGLE}.
+         * The service allows only one active instance. This one is active provisionally, until its host has heard the
+         * peers. DNS answers with it, unless another instance is {@link #SINGLE}.
          */
         PRESUMED,
         /** The service allows only one active instance, and this instance waits until no other is active. */

@@ -97,7 +97,7 @@ public final class NodeName implements Comparable<NodeName> {
         return text;
     }
 
-    /** Returns the {@code onlink set} command to suggest for a duplicate name. It appends {@code address} to it. */
+    /** Returns an {@code onlink set} command that ends a name conflict, by a new name such as {@code web-192-0-2-1}. */
     public String renaming(Ipv4 address) {
         String end = "-" + address.toString().replace('.', '-');
         String label = firstLabel();

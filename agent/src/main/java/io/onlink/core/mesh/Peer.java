@@ -86,7 +86,8 @@ public record Peer(
      * Returns the overlay address to which the peer's name resolves: its bridge address, or else its tunnel address.
      * The result is empty if the peer has no subnet of this family.
      *
-     * @param isProbed whether this host probes a tunnel address. Of several subnets, one with a probed address is used
+     * @param isProbed tests whether this host sends path probes to a subnet's tunnel address; such a subnet is
+     *     preferred
      */
     public Optional<Ip> address(Family family, Predicate<Ip> isProbed) {
         Prefix chosen = null;
@@ -103,7 +104,7 @@ public record Peer(
         return bytes == mtu ? this : new Peer(name, nodeIp, subnets, bytes, features, tunnelMtu, lanRoutes, nat);
     }
 
-    /** Returns a copy with other subnets. The copy keeps only the LAN routes of the families of those subnets. */
+    /** Returns a copy with the subnets {@code others}, and without the LAN routes of an IP family that they lack. */
     public Peer withSubnets(List<Prefix> others) {
         return others.equals(subnets) ? this : with(others, lanRoutes);
     }

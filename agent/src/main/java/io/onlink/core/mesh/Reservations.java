@@ -23,8 +23,8 @@ public record Reservations(Optional<Prefix> wanted, Optional<Prefix> wantedIpv6,
      * Tells newcomers that a subnet belongs to a node, although gossip shows no claim to it at present.
      *
      * @param owner the node that has, or had, the subnet
-     * @param age 0 if no other node may take the subnet. Otherwise the subnet is only reserved for a host without
-     *     routes, and this is its rank: the oldest reservation has the highest number
+     * @param age 0 if no other node may take the subnet. A positive value means that it is only reserved for a host
+     *     without routes. A newcomer that finds no free subnet takes the one with the highest value, the oldest
      */
     public record Held(NodeName owner, Prefix subnet, int age) {
         /** Creates the notice to newcomers that only {@code owner} may take {@code subnet}. */
@@ -40,7 +40,7 @@ public record Reservations(Optional<Prefix> wanted, Optional<Prefix> wantedIpv6,
         held = List.copyOf(held);
     }
 
-    /** Creates the value for a node that wants at most one subnet, and tells newcomers that {@code held} are taken. */
+    /** Creates reservations without {@code wantedIpv6}: the node wants at most the one subnet {@code wanted}. */
     public Reservations(Optional<Prefix> wanted, List<Held> held) {
         this(wanted, Optional.empty(), held);
     }

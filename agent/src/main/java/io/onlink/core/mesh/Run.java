@@ -43,9 +43,9 @@ public record Run(long boot, long generation, int gossipPort, String version, Op
     }
 
     /**
-     * Returns whether the advertisement with this run may replace the one with {@code other}: it is from a later run,
-     * or from the same run and not older. An equally old one is allowed, because an earlier release stores an
-     * advertisement without the parts that it does not know.
+     * Returns whether an advertisement with this run may replace one with {@code other}. It must be from a later run,
+     * or from the same run with at least the same revision. The same revision is allowed, because the stored copy may
+     * lack fields that an older version of Onlink did not know.
      */
     public boolean follows(Run other) {
         return boot == other.boot ? revision() >= other.revision() : supersedes(other);

@@ -9,15 +9,16 @@ import java.util.Optional;
  * @param here whether this host is behind shared NAT, and the peer is outside its private network
  * @param there the peer's private address, if the peer is behind shared NAT and its node IP is a {@link Placeholder}
  * @param needsRelay whether neither host can open a path to the other
- * @param expectsRelay whether a relay deserves no warning: the pair needs one, or the outside host's address is private
+ * @param expectsRelay whether the use of a relay is normal, and causes no warning. That is so if the pair needs one, or
+ *     if the host that is not behind the shared NAT has no public address
  * @param beside whether both hosts name the same private network, and one of them is behind shared NAT. No NAT is
- *     between them then, unless that host has moved
+ *     between them then, unless that host has moved to another network and kept the name
  */
 public record SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, boolean expectsRelay, boolean beside) {
     public static final SharedNat NONE = new SharedNat(false, Optional.empty(), false, false);
     public static final SharedNat BESIDE = new SharedNat(false, Optional.empty(), false, false, true);
 
-    /** Describes the NAT between this host and a peer, unless both are in one private network behind shared NAT. */
+    /** Creates a description in which {@link #beside} is false, as for two hosts in different private networks. */
     public SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, boolean expectsRelay) {
         this(here, there, needsRelay, expectsRelay, false);
     }

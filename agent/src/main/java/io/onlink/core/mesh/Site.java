@@ -39,8 +39,8 @@ public record Site(String network, Optional<Nat> nat) {
     }
 
     /**
-     * Returns whether two nodes use each other's private addresses: they have the same network name, or the same
-     * private and public address.
+     * Returns whether nodes at this site and at {@code other} reach each other at their private addresses. They do if
+     * they name the same private network, or if both sites have the same {@link Nat} addresses and so are one host.
      */
     boolean isNear(Site other) {
         return (!network.isEmpty() && network.equals(other.network)) || (nat.isPresent() && nat.equals(other.nat));

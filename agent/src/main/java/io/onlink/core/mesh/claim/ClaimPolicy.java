@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The mesh's rules for claims. They come from the settings, which should be the same on every node: then every node accepts the
- * same claims.
+ * The mesh's rules for claims. They come from the settings, which should be the same on every node: then every node
+ * accepts the same claims.
  *
  * @param overlay prefixes that subnets must lie in
  * @param minPrefixLength shortest prefix of a subnet, in bits
  * @param approver must allow each claim; empty if any member may claim anything
- * @param networks adds the routes to networks outside the overlay. This rule may differ from node to node
+ * @param networks decides which LANs this host routes to, and through which gateway. It may differ from node to node
  */
 public record ClaimPolicy(
         List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<? extends Approver> approver, Networks networks) {
-    /** A claim with a higher generation or seniority is refused. No honest node gets here, and +1 cannot overflow. */
+    /** The highest generation or seniority of a valid claim. The limit only keeps forged values from overflowing. */
     public static final long MAX_COUNT = 1L << 62;
 
     public ClaimPolicy {
@@ -46,9 +46,10 @@ public record ClaimPolicy(
         /**
          * Returns {@code view} with each offered LAN assigned to its gateway, and with the routes to those LANs.
          *
+         * @param here this host's own addresses and networks
          * @param adverts the advertisements of all hosts, this one included
-         * @param advertised returns an advertisement with the seniority that counts in the choice of a gateway. A host
-         *     that has not answered a liveness probe in time ranks last
+         * @param advertised maps each of {@code adverts} to the form by which gateways are ranked. It removes the
+         *     seniority of a host that has not answered a liveness probe in time, so that this host ranks last
          */
         PeerView add(
                 PeerView view,
@@ -73,7 +74,7 @@ public record ClaimPolicy(
         return approver.flatMap(one -> one.refuse(advert));
     }
 
-    /** Returns a rejection of all subnets in {@code advert}, with {@code text} for the user. It is never empty. */
+    /** Returns a result for {@link #refuse}: all subnets of {@code advert} are rejected, and {@code text} says why. */
     public static Optional<Rejection> refused(Advertisement advert, Reason reason, String text) {
         return Optional.of(new Rejection(advert.name().text(), reason, text, advert.subnets()));
     }

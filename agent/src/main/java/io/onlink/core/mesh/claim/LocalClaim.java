@@ -26,8 +26,8 @@ public final class LocalClaim {
     public static final Duration TRIAL = Duration.ofMinutes(1);
 
     /**
-     * A node normally raises its generation (its count of starts) above that of any other run with its name. With a
-     * node key, it ignores runs from this limit on: at the highest generation, peers could not tell runs from replays.
+     * A node with a node key does not raise its generation above that of a run which has reached this limit. Otherwise
+     * a forged run could push it to the maximum, where peers cannot tell a new run from a replayed old one.
      */
     private static final long MAX_FOLLOWED = 1L << 40;
 
@@ -44,7 +44,7 @@ public final class LocalClaim {
     /** Other live hosts with this node's name. */
     private List<Advertisement> namesakes = List.of();
 
-    /** Hosts that have just begun to use this node's name. They cannot win it yet, as they may be stale gossip. */
+    /** The namesakes that have only just appeared. This node does not give way to them yet: the gossip may be stale. */
     private List<Advertisement> recent = List.of();
 
     public LocalClaim(Advertisement first, ClaimPolicy rules) {
@@ -55,8 +55,8 @@ public final class LocalClaim {
     }
 
     /**
-     * Ends the first minute, in which this node would give up its name to another host. If the node has a node key and
-     * has found its name unused, it keeps its subnets from here on, even if another host uses the name.
+     * Ends the {@link #TRIAL} period, in which a new host gives way to another with its name. If this node has a node
+     * key and has found its name unused, it keeps its subnets from here on, even if another host uses the name.
      */
     public void keepName() {
         keepsName |= now.key().isPresent() && now.established();
@@ -86,9 +86,9 @@ public final class LocalClaim {
     }
 
     /**
-     * Returns gossip's list of members without this node's earlier runs, which have its name and node IP. They are
-     * remembered, so that this run can take their seniority. They must not count as peers, because their host always
-     * answers, even if this host is isolated.
+     * Returns the members in {@code news} without this node's earlier runs, which have its name and node IP. Those runs
+     * are remembered, so that this run can take their seniority. They must not count as peers: this host would answer
+     * the liveness probes to them itself, and so not notice that it is isolated.
      *
      * @param recent members that have just begun to use another host's name; the result omits them too
      */
@@ -118,10 +118,10 @@ public final class LocalClaim {
     }
 
     /**
-     * Updates the generation, the seniority and the subnets in this node's advertisement. The generation, which marks a
-     * node's latest run, becomes higher than that of every earlier run. It also passes that of every other host that
-     * uses this node's name wrongly, because agents of version 0.1.0 believe the highest. A claim without seniority
-     * takes that of an earlier run with the same subnets, or else ranks after all other members once they are known.
+     * Updates the generation, the seniority and the subnets in this node's advertisement. The generation is raised
+     * above that of every earlier run. It is also raised above that of any host that wrongly uses this node's name,
+     * because agents of version 0.1.0 give a name to the highest generation. A claim without seniority inherits it from
+     * an earlier run with the same subnets, or else ranks after all other members once they are known.
      *
      * <p>Generation and seniority stop at {@link ClaimPolicy#MAX_COUNT}, because other nodes refuse anything above. Two
      * claims with the same seniority are ordered by name.

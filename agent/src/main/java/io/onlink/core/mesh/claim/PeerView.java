@@ -58,8 +58,8 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
     }
 
     /**
-     * Returns whether the named host's claim was rejected because of a conflict or a full mesh. Rejections for other
-     * reasons do not count, because they may concern another host that only uses that name.
+     * Returns whether the named host's claim was refused because of an address conflict or a full mesh. Other reasons,
+     * such as a duplicate name, do not count: they may concern a different host that uses the same name.
      */
     public boolean hasLost(String name) {
         return rejections.stream()
@@ -71,8 +71,8 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
     }
 
     /**
-     * Returns the refused claims that this host, named {@code self}, shows to its user. If its own claim has lost a
-     * conflict, the result omits the other hosts that were refused for overlapping this host's subnet.
+     * Returns the refused claims that this host, named {@code self}, shows to its user. If its own claim has lost, the
+     * result omits the hosts that were refused for overlapping this host's subnet, because they are not at fault.
      */
     public List<Rejection> reportedBy(String self) {
         if (!hasLost(self)) {
@@ -103,7 +103,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
 
     /**
      * Decides to which of the nodes in {@code adverts} this host routes, and why it refuses the other claims. {@code
-     * advertised} returns an advertisement with the seniority that counts in the choice of a LAN's gateway.
+     * advertised} adjusts each host's seniority for the choice of gateways; see {@link ClaimPolicy.Networks#add}.
      */
     public static PeerView of(
             LocalConstraints here, Collection<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
