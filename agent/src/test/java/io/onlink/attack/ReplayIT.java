@@ -140,9 +140,9 @@ class ReplayIT {
         mesh.agents[1].destroyForcibly().waitFor();
         mesh.agents[2].destroyForcibly().waitFor();
         mesh.agents[1] = mesh.start(1);
-        await().atMost(AttackedMesh.SOON)
-                .ignoreExceptions()
-                .until(() -> mesh.metric(1, "onlink_members{state=\"alive\"}") == 0);
+        // The metrics are served before gossip listens. The first pass comes after that.
+        String firstPass = "onlink_reconcile_duration_seconds_count{trigger=\"startup\"}";
+        await().atMost(AttackedMesh.SOON).ignoreExceptions().until(() -> mesh.metric(1, firstPass) == 1);
         assertThat(recorded).anyMatch(packet -> packet.type() == HELLO);
         assertThat(replay(recorded)).as("replies").isZero();
         assertThat(replay(recorded)).as("replies to the second replay").isZero();

@@ -260,14 +260,15 @@ class LauncherIT {
                 .toList();
         assertThat(names)
                 .contains("io.onlink.feature.services.ServicesFeature")
-                .noneMatch(name ->
-                        name.matches("io\\.(netty|atomix|micrometer|onlink\\.(daemon|core\\.(gossip|loop)))\\..*"));
+                .noneMatch(name -> name.matches("io\\.(netty|atomix|micrometer)\\..*"));
         for (String name : names) {
-            if (name.matches("io\\.onlink\\.feature\\.[\\w.]+")) {
-                assertThat(Subsystem.class.isAssignableFrom(
-                                Class.forName(name, false, getClass().getClassLoader())))
-                        .as(name)
-                        .isFalse();
+            Class<?> type = name.startsWith("io.onlink.")
+                    ? Class.forName(name, false, getClass().getClassLoader())
+                    : Object.class;
+            // The verifier loads a few interfaces that the extensions name.
+            if (!type.isInterface()) {
+                assertThat(name).doesNotMatch("io\\.onlink\\.(daemon|core\\.(gossip|loop))\\..*");
+                assertThat(Subsystem.class.isAssignableFrom(type)).as(name).isFalse();
             }
         }
     }

@@ -22,8 +22,8 @@ final class SnapshotBuilder {
     private SnapshotBuilder() {}
 
     /**
-     * Builds the snapshot of the other members that gossip hands to the loop. It may contain several agents with the
-     * same name; {@code core.mesh} decides between them.
+     * Builds the list of the live and the departed members that gossip hands to the loop. It may contain several agents
+     * with the same name; {@code core.mesh} decides between them.
      *
      * @param left the hexadecimal secrets with which departed members have proven their leave, by boot id
      * @param complete whether this node has received a complete member list, or has nobody to ask

@@ -95,8 +95,8 @@ final class Adoption {
     }
 
     /**
-     * Returns {@code view} without each peer whose subnet the previous run has routed to another host. That host may
-     * still own the subnet, although gossip has not heard it yet. {@code dump} has the kernel's present routes.
+     * Returns {@code view} without each peer whose subnet this agent's last run has routed to another host. That host
+     * may still own the subnet, if gossip has only not heard of it yet. {@code dump} has the kernel's present routes.
      */
     PeerView withoutConflicts(PeerView view, Dump dump) {
         if (!active) {

@@ -230,7 +230,7 @@ public final class Agent {
     }
 
     /**
-     * Runs a pass if one is due, and reports {@code trigger} as its cause. Otherwise only sends the liveness probes
+     * Runs a pass if one is due, and logs {@code trigger} as its cause. Otherwise only sends the liveness probes
      * that are due, which go every two seconds to the hosts of silent agents.
      */
     private void passOnlyIfDue(Trigger trigger, EventQueue.Batch batch, long now) {
