@@ -263,7 +263,7 @@ class LauncherIT {
                 .noneMatch(name -> name.matches("io\\.(netty|atomix|micrometer)\\..*"));
         for (String name : names) {
             Class<?> type = name.startsWith("io.onlink.")
-                    ? Class.forName(name, false, getClass().getClassLoader())
+                    ? Class.forName(name.split("\\$", 2)[0], false, getClass().getClassLoader())
                     : Object.class;
             // The verifier loads a few interfaces that the extensions name.
             if (!type.isInterface()) {
