@@ -237,6 +237,6 @@ public final class AccessControl implements Subsystem {
         reconciler.close();
     }
 
-    /** This record gives the instances of services that run on this host, to which rules can refer. */
+    /** Access rules can refer to services, so they need the instances that run on this host. */
     public record Instances(Supplier<List<Instance>> running) {}
 }

@@ -219,6 +219,6 @@ public final class NameService implements Subsystem {
         job.close();
     }
 
-    /** This record gives the addresses of the services, in the format of hosts(5). */
+    /** The name server also answers for services. It gets their addresses in the format of hosts(5). */
     public record ServiceAnswers(Supplier<String> hostsFile) {}
 }
