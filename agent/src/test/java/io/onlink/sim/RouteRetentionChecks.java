@@ -147,9 +147,7 @@ final class RouteRetentionChecks {
         if (taken && agent.lostFor(peer.name) >= 0) {
             return true; // the peer is lost, so its subnet may have a new owner
         }
-        SimAgent owner = peer.agent;
-        boolean unranked = owner != null && !owner.ranked();
-        return unranked && (taken || world.invariants().sinceFalseMessage() < FALSE_MESSAGE_EFFECT);
+        return !peer.ranked && (taken || world.invariants().sinceFalseMessage() < FALSE_MESSAGE_EFFECT);
     }
 
     private void checkRemoval(SimHost host, SimHost peer, Prefix dst) {

@@ -115,7 +115,6 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
     private long receivedAt;
     private LongPredicate callsBack = boot -> false;
     private boolean ended;
-    private boolean ranked;
     private boolean paused;
     private long passAt = Long.MAX_VALUE;
     private long busyUntil;
@@ -318,14 +317,6 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
         return node.self().boot();
     }
 
-    /**
-     * Returns whether the agent's advertisement has a seniority. If two hosts advertise the same subnet, their
-     * seniority numbers tell which host did so first.
-     */
-    boolean ranked() {
-        return ranked;
-    }
-
     BareAgent agent() {
         return agent;
     }
@@ -516,7 +507,7 @@ final class SimAgent implements GossipIo, Membership.Listener, ModelKernel.Liste
 
     @Override
     public byte[] encode(Advertisement self) {
-        ranked = self.seniority() != 0;
+        host.ranked = self.seniority() != 0;
         return host.version().encode(self);
     }
 

@@ -81,6 +81,12 @@ final class SimHost {
     @Nullable
     SimAgent agent;
 
+    /**
+     * Whether the host's last advertisement had a seniority. A claim without one loses against every claim that has
+     * one, also while the host's agent is stopped.
+     */
+    boolean ranked;
+
     /** This flag is false for a host that is added later in the simulation. Its agent cannot start until then. */
     boolean delivered = true;
 

@@ -75,6 +75,12 @@ class SimulationTest {
         assertInvariantsHold(Plan.brief(46).withAutoSubnets(), 0);
     }
 
+    /** With the random seed 969, two agents stop before they have a seniority, and a malicious member outranks them. */
+    @Test
+    void invariantsHoldIfAgentsStopWithoutASeniority() {
+        assertInvariantsHold(Plan.brief(969), 0);
+    }
+
     @Test
     void pairsWithACommonNeighbourAreConnected() {
         for (long seed = 0; seed < 10; seed++) {
