@@ -14,12 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Links and paths in the documentation lead somewhere. */
+/** Links in the documentation lead somewhere. The lint checks the names of files and tests. */
 class LinksTest {
     private static final Path REPOSITORY = Path.of("..");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]*)\\)");
-    private static final Pattern PATH =
-            Pattern.compile("(?<![\\w./@$-])(?:deploy|docs|grafana|lab|proto|agent/src)/[\\w./-]*\\w");
     private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```$");
 
     static List<Path> pages() throws IOException {
@@ -48,13 +46,6 @@ class LinksTest {
                 assertThat(anchors(target)).as(link).contains(parts[1]);
             }
         }
-    }
-
-    @ParameterizedTest
-    @MethodSource("pages")
-    void everyPathExists(Path page) throws IOException {
-        assertThat(found(PATH, page).map(MatchResult::group))
-                .allSatisfy(path -> assertThat(REPOSITORY.resolve(path)).exists());
     }
 
     /** Messages and runbooks of released versions send people to these places. */
