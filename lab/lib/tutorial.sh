@@ -80,22 +80,25 @@ make_servers() {
     >"$root/etc/cloud/cloud.cfg"
 }
 
-# rent HOST: starts an empty server that has the package in root's directory. Root on A can log in there.
+# OPS is the host that the tutorial calls ops-1.
+OPS=a
+
+# rent HOST: starts an empty server that has the package in root's directory. Root on OPS can log in there.
 rent() {
   boot "$1"
   at "$1" "cp -s $FILES/onlink.deb ~root/$(basename "$REPO"/dist/onlink_*_amd64.deb)
     ssh-keygen -qN '' -t ed25519 -f /etc/ssh/ssh_host_ed25519_key; systemctl start ssh; mkdir -pm 700 ~root/.ssh"
-  if [[ $1 == a ]]; then
-    at a "ssh-keygen -qN '' -t ed25519 -f ~root/.ssh/id_ed25519"
+  if [[ $1 == "$OPS" ]]; then
+    at "$1" "ssh-keygen -qN '' -t ed25519 -f ~root/.ssh/id_ed25519"
   else
-    at a 'cat ~root/.ssh/id_ed25519.pub' | at "$1" 'cat >>~root/.ssh/authorized_keys'
+    at "$OPS" 'cat ~root/.ssh/id_ed25519.pub' | at "$1" 'cat >>~root/.ssh/authorized_keys'
   fi
 }
 
-# run_user_data HOST: gives the host A's user data, and runs the stages of cloud-init as a first boot does.
+# run_user_data HOST: gives the host the user data of OPS, and runs the stages of cloud-init as a first boot does.
 run_user_data() {
   local seed=/var/lib/cloud/seed/nocloud
   at "$1" "mkdir -p $seed; echo instance-id: $1 >$seed/meta-data"
-  at a 'cat ~root/user-data.yaml' | at "$1" "cat >$seed/user-data"
+  at "$OPS" 'cat ~root/user-data.yaml' | at "$1" "cat >$seed/user-data"
   enter "$1" 'cloud-init init >/dev/null 2>&1; cloud-init modules --mode config; cloud-init modules --mode final'
 }
