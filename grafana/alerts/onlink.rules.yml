@@ -314,7 +314,14 @@ groups:
               or instance:onlink_paths_bad <= count by (job, instance) (onlink_peer_verdict)),
             "verdict", "no_fault", "", "")
       - alert: OnlinkAgentDown
-        expr: up{job=~"onlink.*"} == 0 or on (job, instance) instance:onlink_down
+        # This alert inhibits OnlinkServiceDown, and a service returns a little later than its host. So the alert waits
+        # up to three minutes for that service. Otherwise the host's return would cause a notification.
+        expr: |-
+          up{job=~"onlink.*"} == 0 or on (job, instance) instance:onlink_down
+          or on (job, instance) (
+            max without (alertname, alertstate, severity) (ALERTS{alertname="OnlinkAgentDown", alertstate="firing"})
+            and on (job, instance) ALERTS{alertname="OnlinkServiceDown", alertstate="firing"}
+            and on (job, instance) (up == 1 and min_over_time(up{job=~"onlink.*"}[3m]) == 0))
         for: 5m
         labels:
           severity: critical

@@ -1722,6 +1722,58 @@ tests:
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples:
           - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+  - name: OnlinkAgentDown outlasts OnlinkServiceDown if the service returns soon after its host
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'up{job="onlink", instance="b"}', values: '0x9 1x10' }
+      - { series: 'onlink_service_lost{job="onlink", instance="a", name="db", node="b"}', values: '1x10 stale' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '_x11 1x9' }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="b"}', value: 1 }
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+      - eval_time: 11m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="b"}', value: 1 }
+      - eval_time: 12m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples: []
+  - name: OnlinkAgentDown ends three minutes after the return of a host whose service stays down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'up{job="onlink", instance="b"}', values: '0x9 1x10' }
+      - { series: 'onlink_service_lost{job="onlink", instance="a", name="db", node="b"}', values: '1x20' }
+    promql_expr_test:
+      - eval_time: 11m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="b"}', value: 1 }
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+      - eval_time: 13m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+  - name: OnlinkAgentDown ends at once if a host with a lost service is forgotten
+    interval: 1m
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'up{job="onlink", instance="b"}', values: '0x9 stale' }
+      - { series: 'onlink_service_lost{job="onlink", instance="a", name="db", node="b"}', values: '1x20' }
+    promql_expr_test:
+      - eval_time: 9m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="b"}', value: 1 }
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+      - eval_time: 10m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
   - name: OnlinkServiceDown is silent while a host has an instance
     interval: 30s
     input_series:
