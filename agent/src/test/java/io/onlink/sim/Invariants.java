@@ -59,7 +59,7 @@ import java.util.TreeMap;
  *       are queued, for at most 3 s. The route stays while the peer answers probes through the tunnel, if gossip has
  *       reported the peer since the agent's start or the agent's on-disk peer cache lists the peer. In all other cases
  *       the route stays for at least {@code hold} less 5 s. A route that exists only because of a false claim does not
- *       count.
+ *       count. Neither does a route that a false claim takes from a peer without a seniority.
  *   <li>I9: no agent's loop spins, and false messages never make an agent list more than {@value #MAX_MEMBERS} members.
  *   <li>I10: no agent changes its kernel, including IPsec states and policies, later than {@code hold} plus 45 s after
  *       the last fault. The exception is closing a UDP port, which happens six minutes after the port's last use. For a
