@@ -38,6 +38,8 @@ start_alertmanager() {
 # shorten_waits DIRECTORY: alerts fire in a tenth of their time, but after 20 s at least. Scrapes come every 4 s.
 shorten_waits() {
   sed -i 's/interval: 15s/interval: 4s/' "$1/prometheus/prometheus.yml"
+  # The gauge of the lag keeps one delay for up to a minute. With a shorter wait, a single delay would fire its alert.
+  sed -i '/alert: OnlinkLoopLag$/,/for:/s/for: 5m$/for: 90s/' "$1/prometheus/onlink.rules.yml"
   sed -Ei 's/for: [12]m$/for: 20s/; s/for: 5m$/for: 30s/; s/for: 10m$/for: 60s/; s/for: 15m$/for: 90s/' \
     "$1/prometheus/onlink.rules.yml"
   [[ ! -d $1/alertmanager ]] || sed -Ei 's/(group_wait|group_interval): .*/\1: 5s/' "$1/alertmanager/alertmanager.yml"
