@@ -35,7 +35,7 @@ start_alertmanager() {
   start_on "$1" "$ALERTMANAGER_HOME/usr/bin/prometheus-alertmanager" "${flags[@]}" >"$LAB_RUN/alertmanager.log" 2>&1
 }
 
-# shorten_waits DIRECTORY: alerts fire in a tenth of their time, but after 20 s at least. Scrapes come every 4 s.
+# shorten_waits DIRECTORY: most alerts fire in a tenth of their time, but after 20 s at least. Scrapes come every 4 s.
 shorten_waits() {
   sed -i 's/interval: 15s/interval: 4s/' "$1/prometheus/prometheus.yml"
   # The gauge of the lag keeps one delay for up to a minute. With a shorter wait, a single delay would fire its alert.
