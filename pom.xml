@@ -6,7 +6,7 @@
 
   <groupId>io.onlink</groupId>
   <artifactId>onlink</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
 
   <name>Onlink</name>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.onlink</groupId>
     <artifactId>onlink</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
   </parent>
 
   <artifactId>onlink-agent</artifactId>

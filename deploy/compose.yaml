@@ -1,13 +1,13 @@
 # Runs the agent in a container that changes the routes of this host. Before the first start:
 #
-#   podman load -i onlink-0.8.0-image-amd64.tar       (or: docker load)
+#   podman load -i onlink-0.9.0-image-amd64.tar       (or: docker load)
 #   systemctl enable podman-restart                   (starts the container at boot; Docker does that itself)
 #
 # The settings are those of /etc/onlink on this host. For commands: podman exec onlink onlink status
 services:
   onlink:
     container_name: onlink
-    image: localhost/onlink:0.8.0
+    image: localhost/onlink:0.9.0
     command: agent
     network_mode: host
     cap_drop: [ALL]

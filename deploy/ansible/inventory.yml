@@ -9,7 +9,7 @@ onlink:
       ansible_host: 192.0.2.3
   vars:
     ansible_user: root
-    onlink_package: ../../dist/onlink_0.8.0_amd64.deb
+    onlink_package: ../../dist/onlink_0.9.0_amd64.deb
     onlink_inventory_names: true
     onlink_settings:
       encrypt: require

@@ -10,7 +10,7 @@ images:
   # The registry to which you have pushed the image.
   - name: localhost/onlink
     newName: localhost/onlink
-    newTag: 0.8.0
+    newTag: 0.9.0
 configMapGenerator:
   # Any setting can be added as a variable. After a change, "kubectl apply -k" restarts the agents one by one.
   - name: onlink

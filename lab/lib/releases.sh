@@ -3,10 +3,10 @@
 
 declare -A RELEASES=(
   [0.1.0]=ed694e4 [0.2.0]=330e1892 [0.3.0]=50ab3004 [0.4.0]=b6b00899 [0.5.0]=99ede2ba [0.6.0]=71243628
-  [0.7.0]=562df491
+  [0.7.0]=562df491 [0.8.0]=9cb9edf5
 )
 # shellcheck disable=SC2034 # for the scripts that source this
-LAST_RELEASE=0.7.0
+LAST_RELEASE=0.8.0
 
 # need_releases VERSION...: builds them now.
 need_releases() {
