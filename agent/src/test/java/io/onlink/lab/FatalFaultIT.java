@@ -46,13 +46,12 @@ class FatalFaultIT {
         try (Netns net = new Netns(1, work)) {
             ListFile<Prefix> earlierPeers = ListFile.subnets(StateDirectory.of(Files.createDirectories(net.dir(1))));
             earlierPeers.keep(List.of(Prefix.parse("10.42.2.0/24"), Prefix.parse("10.43.2.0/24")));
-            // Replaces the provider of elliptic curves.
-            Path security = Files.writeString(work.resolve("security"), "security.provider.3=SunRsaSign\n");
-            net.environment("ONLINK_JAVA_OPTS", "-Djava.security.properties=" + security);
+            Netns.run("ip", "netns", "exec", net.ns(1), "sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/all/disable_xfrm");
             Process agent = net.agent(1, "--encrypt", "require", "--overlay-cidr", "10.42.0.0/16");
             assertThat(agent.waitFor(Netns.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(agent.exitValue()).isEqualTo(69);
-            assertThat(net.log(1)).contains("encrypt: this Java has no X25519");
+            // A kernel without ESP fails the same step before the sysctl is read.
+            assertThat(net.log(1)).containsPattern("encrypt: (\\S+disable_xfrm is set|this kernel has no ESP)");
             assertThat(net.ip(1, "route show type unreachable"))
                     .startsWith("unreachable 10.42.2.0/24 ")
                     .hasLineCount(1);

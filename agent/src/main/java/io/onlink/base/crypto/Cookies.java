@@ -3,6 +3,7 @@ package io.onlink.base.crypto;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
  * Stateless handshake cookies, as in DTLS (RFC 9147 section 5.1). An agent that returns a cookie has received our
@@ -12,13 +13,12 @@ final class Cookies {
     /** A cookie is valid for 30 to 60 seconds: until the end of the period after the one in which it was made. */
     static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final long k0;
-    private final long k1;
+    private final KeyParameter key;
 
     /** Takes the two halves of a random SipHash key. */
     Cookies(long k0, long k1) {
-        this.k0 = k0;
-        this.k1 = k1;
+        key = SipHash.key(
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(k0).putLong(k1).array());
     }
 
     /** The cookie for the agent with this boot id at this address. */
@@ -38,6 +38,6 @@ final class Cookies {
                 .putLong(period)
                 .put(octets)
                 .array();
-        return SipHash.hash(k0, k1, input, 0, input.length);
+        return SipHash.hash(key, input, input.length);
     }
 }

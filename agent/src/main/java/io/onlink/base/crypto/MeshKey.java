@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import javax.crypto.spec.SecretKeySpec;
+import org.bouncycastle.crypto.params.KeyParameter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,19 +29,14 @@ public final class MeshKey {
     private final byte[] secret;
     private final byte[] extracted;
 
-    /** The key of {@link SipHash} for packets made with this key, as two little-endian halves. */
-    final long mac0;
-
-    final long mac1;
+    /** The key of {@link SipHash} for packets made with this key. */
+    final KeyParameter mac;
 
     private MeshKey(byte[] bytes) {
         id = ByteBuffer.wrap(sha256(bytes)).getInt();
         secret = bytes.clone();
         extracted = Hkdf.extract(SALT, bytes);
-
-        byte[] mac = expand(MAC);
-        mac0 = SipHash.little(mac, 0, 8);
-        mac1 = SipHash.little(mac, 8, 8);
+        mac = SipHash.key(expand(MAC));
     }
 
     /** A new key in the format of a key file. Outside of tests, the generator must be a secure one. */

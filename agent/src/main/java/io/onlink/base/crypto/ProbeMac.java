@@ -1,6 +1,7 @@
 package io.onlink.base.crypto;
 
 import java.nio.ByteBuffer;
+import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
  * Authenticates short plaintext messages: the id of a mesh key, and a SipHash-2-4 with a key derived from it. It does
@@ -11,7 +12,7 @@ public final class ProbeMac {
     public static final int BYTES = Integer.BYTES + Long.BYTES;
 
     private final int[] ids;
-    private final long[] hashKeys;
+    private final KeyParameter[] hashKeys;
 
     /**
      * Creates codes with the first key and accepts codes made with any key.
@@ -20,13 +21,12 @@ public final class ProbeMac {
      */
     public ProbeMac(Keyring ring, String purpose) {
         ids = new int[ring.keys().size()];
-        hashKeys = new long[2 * ids.length];
+        hashKeys = new KeyParameter[ids.length];
         for (int i = 0; i < ids.length; i++) {
             MeshKey key = ring.keys().get(i);
             byte[] derived = key.derive("onlink " + purpose);
             ids[i] = key.id();
-            hashKeys[2 * i] = SipHash.little(derived, 0, 8);
-            hashKeys[2 * i + 1] = SipHash.little(derived, 8, 8);
+            hashKeys[i] = SipHash.key(derived);
         }
     }
 
@@ -48,6 +48,6 @@ public final class ProbeMac {
     }
 
     private long hash(int key, byte[] message) {
-        return SipHash.hash(hashKeys[2 * key], hashKeys[2 * key + 1], message, 0, message.length);
+        return SipHash.hash(hashKeys[key], message, message.length);
     }
 }

@@ -105,7 +105,7 @@ public final class SealedPacket {
     static boolean hasValidMac(byte[] packet, int length, MeshKey key, long to) {
         long mac = read(packet, MAC, 8);
         write(packet, MAC, 8, to);
-        return SipHash.hash(key.mac0, key.mac1, packet, 0, length) == mac;
+        return SipHash.hash(key.mac, packet, length) == mac;
     }
 
     /** Creates a packet with this text. */
@@ -126,7 +126,7 @@ public final class SealedPacket {
             throw new IllegalStateException("cannot encrypt a packet", e);
         }
         write(packet, MAC, 8, header.to);
-        write(packet, MAC, 8, SipHash.hash(header.key.mac0, header.key.mac1, packet, 0, packet.length));
+        write(packet, MAC, 8, SipHash.hash(header.key.mac, packet, packet.length));
         return packet;
     }
 

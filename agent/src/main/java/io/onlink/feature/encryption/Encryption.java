@@ -23,7 +23,6 @@ import io.onlink.core.status.PairStatus.Kind;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.carrier.Selection;
-import io.onlink.feature.encryption.ipsec.EphemeralKey;
 import io.onlink.feature.encryption.ipsec.EspReconciler;
 import io.onlink.feature.encryption.ipsec.EspSettings;
 import io.onlink.feature.encryption.xfrm.Xfrm;
@@ -153,19 +152,15 @@ public final class Encryption implements Subsystem, EncryptionThread.Listener {
                 : null;
     }
 
-    /** Why Java or the kernel cannot encrypt, if the settings ask for that. */
+    /** Why the kernel cannot encrypt, if the settings ask for that. */
     public static Optional<KernelException> obstacle(Config config) {
-        return config.encrypt() == Config.Encrypt.OFF
-                ? Optional.empty()
-                : EphemeralKey.problem()
-                        .map(text -> new KernelException(text, ""))
-                        .or(Xfrm::problem);
+        return config.encrypt() == Config.Encrypt.OFF ? Optional.empty() : Xfrm.problem();
     }
 
     /**
      * Finds out what this node can advertise.
      *
-     * @throws ExitException if encryption is required and Java or the kernel cannot do it
+     * @throws ExitException if encryption is required and the kernel cannot do it
      */
     public static Support check(Config config, LinuxKernel kernel, Ipv4 nodeIp) throws ExitException, KernelException {
         boolean vti = config.carriers().mode() == CarrierSettings.Mode.VTI;

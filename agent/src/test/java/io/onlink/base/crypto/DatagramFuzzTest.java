@@ -146,7 +146,7 @@ class DatagramFuzzTest {
 
         private static void setMac(byte[] packet) {
             ByteBuffer.wrap(packet).putInt(1, KEY.id()).putLong(21, 0);
-            ByteBuffer.wrap(packet).putLong(21, SipHash.hash(KEY.mac0, KEY.mac1, packet, 0, packet.length));
+            ByteBuffer.wrap(packet).putLong(21, SipHash.hash(KEY.mac, packet, packet.length));
         }
 
         @Override

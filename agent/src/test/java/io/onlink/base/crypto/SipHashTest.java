@@ -1,14 +1,15 @@
 package io.onlink.base.crypto;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SipHashTest {
-    private static final long K0 = 0x0706050403020100L;
-    private static final long K1 = 0x0f0e0d0c0b0a0908L;
+    private static final byte[] KEY = HexFormat.of().parseHex("000102030405060708090a0b0c0d0e0f");
 
     @Test
     void matchesTheExampleInThePaper() {
@@ -39,11 +40,19 @@ class SipHashTest {
         assertThat(String.format("%016x", Long.reverseBytes(hash(length)))).isEqualTo(expected);
     }
 
+    /** The last release computed this code, and its agents must accept ours. */
+    @Test
+    void probeCodeMatchesTheLastRelease() {
+        byte[] code = new byte[ProbeMac.BYTES];
+        new ProbeMac(Keyring.INSECURE, "probe").put("a message of 21 bytes".getBytes(US_ASCII), code, 0);
+        assertThat(HexFormat.of().formatHex(code)).isEqualTo("83f3c9d3dc52635c1573bf0b");
+    }
+
     private static long hash(int length) {
         byte[] in = new byte[length + 3];
         for (int i = 0; i < length; i++) {
-            in[i + 2] = (byte) i;
+            in[i] = (byte) i;
         }
-        return SipHash.hash(K0, K1, in, 2, length);
+        return SipHash.hash(SipHash.key(KEY), in, length);
     }
 }

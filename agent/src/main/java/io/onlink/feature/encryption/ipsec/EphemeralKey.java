@@ -1,20 +1,13 @@
 package io.onlink.feature.encryption.ipsec;
 
 import io.onlink.base.crypto.Hkdf;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.InvalidKeyException;
-import java.security.KeyFactory;
-import java.security.spec.NamedParameterSpec;
-import java.security.spec.XECPrivateKeySpec;
-import java.security.spec.XECPublicKeySpec;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import javax.crypto.KeyAgreement;
+import org.bouncycastle.math.ec.rfc7748.X25519;
 
 /** One node's half of one X25519 exchange (RFC 7748). Not thread-safe. */
 public final class EphemeralKey {
@@ -22,11 +15,9 @@ public final class EphemeralKey {
     public static final int BYTES = 32;
 
     private static final byte[] SALT = "onlink esp 1".getBytes(StandardCharsets.US_ASCII);
-    private static final String MISSING = "this Java has no X25519; add the module jdk.crypto.ec";
-    private static final BigInteger BASE_POINT = BigInteger.valueOf(9);
 
     private final byte[] secret = new byte[BYTES];
-    private final byte[] publicKey;
+    private final byte[] publicKey = new byte[BYTES];
     private boolean used;
 
     /** The keys for both directions, as this node sees them. */
@@ -35,18 +26,7 @@ public final class EphemeralKey {
     /** Creates a key. Outside of tests, the generator must be a secure one. */
     public EphemeralKey(RandomGenerator random) {
         random.nextBytes(secret);
-        publicKey = multiply(BASE_POINT).orElseThrow();
-    }
-
-    /** Why this Java cannot exchange keys; empty if it can. Computes no key, which would delay the start. */
-    public static Optional<String> problem() {
-        try {
-            var unusedFactory = KeyFactory.getInstance("X25519");
-            var unusedAgreement = KeyAgreement.getInstance("X25519");
-            return Optional.empty();
-        } catch (GeneralSecurityException e) {
-            return Optional.of(MISSING);
-        }
+        X25519.generatePublicKey(secret, 0, publicKey, 0);
     }
 
     /** Runs an exchange between two new keys. Throws whatever keeps this process from doing that. */
@@ -68,37 +48,22 @@ public final class EphemeralKey {
      */
     public Optional<Keys> agree(String peerKey) {
         byte[] theirs = HexFormat.of().parseHex(peerKey);
-        Optional<byte[]> shared = used || Arrays.equals(theirs, publicKey) ? Optional.empty() : multiply(point(theirs));
+        byte[] shared = new byte[BYTES];
+        // The library returns false for an all-zero secret, which a key of small order yields (RFC 7748 section 6.1).
+        boolean agreed = !used
+                && !Arrays.equals(theirs, publicKey)
+                && X25519.calculateAgreement(secret, 0, theirs, 0, shared, 0);
         used = true;
         Arrays.fill(secret, (byte) 0);
-        return shared.map(bytes -> Hkdf.extract(SALT, bytes))
-                .map(root -> new Keys(derive(root, theirs, publicKey), derive(root, publicKey, theirs)));
+        if (!agreed) {
+            return Optional.empty();
+        }
+        byte[] root = Hkdf.extract(SALT, shared);
+        return Optional.of(new Keys(derive(root, theirs, publicKey), derive(root, publicKey, theirs)));
     }
 
     private static EspKey derive(byte[] root, byte[] sender, byte[] receiver) {
         return new EspKey(Hkdf.expand(
                 root, ByteBuffer.allocate(2 * BYTES).put(sender).put(receiver).array()));
-    }
-
-    private static BigInteger point(byte[] littleEndian) {
-        byte[] bigEndian = new byte[BYTES];
-        for (int i = 0; i < BYTES; i++) {
-            bigEndian[i] = littleEndian[BYTES - 1 - i];
-        }
-        return new BigInteger(1, bigEndian).clearBit(255);
-    }
-
-    private Optional<byte[]> multiply(BigInteger point) {
-        try {
-            KeyFactory factory = KeyFactory.getInstance("X25519");
-            KeyAgreement agreement = KeyAgreement.getInstance("X25519");
-            agreement.init(factory.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, secret)));
-            agreement.doPhase(factory.generatePublic(new XECPublicKeySpec(NamedParameterSpec.X25519, point)), true);
-            return Optional.of(agreement.generateSecret());
-        } catch (InvalidKeyException smallOrder) {
-            return Optional.empty();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(MISSING, e);
-        }
     }
 }

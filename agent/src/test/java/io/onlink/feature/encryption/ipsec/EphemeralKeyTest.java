@@ -7,6 +7,8 @@ import java.nio.ByteOrder;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EphemeralKeyTest {
     private final Random random = new Random(1);
@@ -46,9 +48,23 @@ class EphemeralKeyTest {
         assertThat(a.agree(b.publicKey())).isEmpty();
     }
 
+    /** Each of these points has small order, and so yields an all-zero shared secret. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0000000000000000000000000000000000000000000000000000000000000000",
+                "0100000000000000000000000000000000000000000000000000000000000000",
+                "0100000000000000000000000000000000000000000000000000000000000080",
+                "e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800",
+                "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
+                "edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f"
+            })
+    void keyOfSmallOrderIsRejected(String key) {
+        assertThat(a.agree(key)).isEmpty();
+    }
+
     @Test
-    void weakAndReflectedKeysAreRejected() {
-        assertThat(a.agree("01" + "00".repeat(31))).isEmpty();
+    void reflectedKeyIsRejected() {
         assertThat(b.agree(b.publicKey())).isEmpty();
     }
 }
