@@ -116,7 +116,6 @@ public final class ControlApi implements AutoCloseable {
                         true,
                         accept -> new Response(200, metrics.contentType(accept), metrics.scrape(accept))),
                 page("/v1/status", status -> Response.lines(200, StatusPage.text(status))),
-                page("/v1/status.tty", status -> Response.lines(200, StatusTable.text(status))),
                 fitted("/v1/table/", columns -> StatusTable.text(status(), columns)),
                 fitted("/v1/watch/", columns -> StatusTable.watch(status(), columns, rates.at(System.nanoTime()))),
                 page("/v1/status.json", status -> Response.json(StatusJson.status(status))),
@@ -129,7 +128,6 @@ public final class ControlApi implements AutoCloseable {
                                 200,
                                 status.problems().stream().map(Problem::encode).collect(Collectors.joining()))),
                 page("/v1/connected", this::connected),
-                page("/v1/joined", status -> Response.text(200, StatusPage.joined(status))),
                 page(
                         "/v1/progress",
                         status -> Response.text(200, progress(status).encode())),

@@ -85,7 +85,6 @@ public final class InvitationPage {
                 .map(PeerStatus::peer)
                 .filter(peer -> !peer.features().contains(Feature.BEHIND_SHARED_NAT))
                 .sorted(Comparator.comparing((Peer peer) -> peer.lanRoutes().isEmpty())
-                        .thenComparing(peer -> !peer.features().contains(Feature.KNOWS_SHARED_NAT))
                         .thenComparing(peer -> !configured.containsKey(peer.nodeIp())))
                 .toList();
         List<Peer> lasting = live.stream()

@@ -348,7 +348,7 @@ public final class MeshApi implements Subsystem {
 
     /**
      * Returns the error for a member whose agent cannot be queried for its status, because the member is dead, does not
-     * answer gossip, has no subnet yet or runs too old a version. {@code name} is the name that the user typed.
+     * answer gossip, or has no subnet yet. {@code name} is the name that the user typed.
      */
     static Response whyNotAsked(String name, MemberStatus member) {
         return switch (member.kind()) {
@@ -359,12 +359,7 @@ public final class MeshApi implements Subsystem {
                                 + member.deadSince().orElseThrow());
             case SILENT ->
                 Response.text(504, "the agent of " + name + " is silent; run 'onlink status' on " + member.address());
-            case CHOOSING -> Response.text(409, name + " has no subnet yet; run 'onlink status' there");
-            default ->
-                Response.text(
-                        409,
-                        name + " runs Onlink " + member.version()
-                                + ", which cannot be asked; run 'onlink status' there, or upgrade it");
+            default -> Response.text(409, name + " has no subnet yet; run 'onlink status' there");
         };
     }
 

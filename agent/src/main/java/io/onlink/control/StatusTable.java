@@ -37,10 +37,6 @@ public final class StatusTable {
 
     private StatusTable() {}
 
-    static String text(NodeStatus status) {
-        return text(status, USUAL_COLUMNS);
-    }
-
     static String text(NodeStatus status, int columns) {
         List<PeerStatus> shown = status.peers().stream()
                 .filter(peer -> status.peers().size() <= MAX_ROWS || !isWell(peer))
@@ -104,7 +100,7 @@ public final class StatusTable {
 
     /** For another host, which lets no escape sequence pass. */
     static String withoutColour(NodeStatus status) {
-        return plain(text(status));
+        return plain(text(status, USUAL_COLUMNS));
     }
 
     /** The text without its colours. */

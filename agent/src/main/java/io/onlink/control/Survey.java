@@ -26,8 +26,7 @@ record Survey(List<Host> hosts, boolean complete, List<String> gone) {
         PROBLEM,
         /** It has no subnet yet. */
         CHOOSING,
-        /** Its agent cannot be asked. */
-        OLDER,
+
         /** Gossip hears its agent, but no usable reply has come. */
         NO_ANSWER,
         /** Gossip does not hear its agent, and its routes stay. */
@@ -76,7 +75,7 @@ record Survey(List<Host> hosts, boolean complete, List<String> gone) {
                 case DEAD -> State.DEAD;
                 case SILENT -> State.SILENT;
                 case CHOOSING -> State.CHOOSING;
-                default -> member.canBeAsked() ? State.NO_ANSWER : State.OLDER;
+                default -> State.NO_ANSWER;
             };
             String otherwise = member.deadSince()
                     .map(time -> "its routes were removed at " + time)

@@ -20,19 +20,11 @@ final class TargetsPage {
      * @param members those of a complete view
      */
     static String json(List<MemberStatus> members) {
-        // Older agents do not tell their port.
-        int usual = members.stream()
-                .mapToInt(MemberStatus::httpPort)
-                .filter(port -> port > 0)
-                .findFirst()
-                .orElse(Listen.METRICS.port());
         return Json.lines(members.stream()
-                .filter(member -> member.kind() != MemberStatus.Kind.REFUSED && member.httpPort() != 0)
+                .filter(member -> member.kind() != MemberStatus.Kind.REFUSED && member.httpPort() > 0)
                 .filter(member -> member.address().service().isPresent())
                 .map(member -> Json.object(
-                        "targets",
-                                List.of(member.address().reachedAt() + ":"
-                                        + (member.httpPort() < 0 ? usual : member.httpPort())),
+                        "targets", List.of(member.address().reachedAt() + ":" + member.httpPort()),
                         "labels", Json.object("instance", member.name())))
                 .toList());
     }
@@ -56,20 +48,16 @@ final class TargetsPage {
             text.append(
                     "this host is short-lived, and Prometheus finds no new hosts after its end; run this command on a lasting host\n");
         }
-        named(members, 0)
+        withoutMetrics(members)
                 .ifPresent(names -> text.append("Prometheus will not find " + names
                         + "; for the line that turns metrics on there, run: onlink set http=node-ip:" + self.httpPort()
                         + "\n"));
-        named(members, -1)
-                .ifPresent(names -> text.append("Prometheus expects metrics at the node IP of these older agents: "
-                        + names + "; check their setting http\n"));
         return Response.lines(200, text.toString());
     }
 
-    private static Optional<String> named(List<MemberStatus> members, int httpPort) {
+    private static Optional<String> withoutMetrics(List<MemberStatus> members) {
         List<NodeName> names = members.stream()
-                .filter(member ->
-                        member.httpPort() == httpPort && !member.subnets().isEmpty())
+                .filter(member -> member.httpPort() == 0 && !member.subnets().isEmpty())
                 .map(MemberStatus::name)
                 .toList();
         return names.isEmpty() ? Optional.empty() : Optional.of(Problem.some(names));

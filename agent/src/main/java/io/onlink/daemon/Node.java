@@ -91,10 +91,7 @@ public final class Node {
         this.keys = settings.nodeKey().map(pair -> RunKeys.of(pair, random));
         Set<Feature> features = new HashSet<>(settings.features());
         features.addAll(carriers.features());
-        if (subnets.isEmpty()) {
-            features.add(Feature.AWAITS_ACKNOWLEDGEMENTS);
-            features.add(Feature.KNOWS_RESERVATIONS);
-        }
+        features.add(Feature.BASELINE);
         Advertisement first = new Advertisement(
                         settings.name(),
                         new Run(

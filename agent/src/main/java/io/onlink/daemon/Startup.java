@@ -342,8 +342,7 @@ public record Startup(
                                 PathSettings.features(config, subnets),
                                 config.ephemeral() ? Set.of(Feature.EPHEMERAL) : Set.<Feature>of(),
                                 config.bridge().isPresent() ? Set.of(Feature.BRIDGE) : Set.<Feature>of(),
-                                config.dns() ? Set.of(Feature.DNS) : Set.<Feature>of(),
-                                Set.of(Feature.REPORTS, Feature.FORGETS, Feature.PASSES_NEWS))
+                                config.dns() ? Set.of(Feature.DNS) : Set.<Feature>of())
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),

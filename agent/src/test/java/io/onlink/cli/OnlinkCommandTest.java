@@ -356,7 +356,6 @@ class OnlinkCommandTest {
     @CsvSource({
         "false, status,                200,         /v1/status,                     0",
         "true,  status,                200,         /v1/table/,                     0",
-        "true,  status,                404 404 200, /v1/table/ /v1/status.tty /v1/status, 0",
         "true,  status --json,         200,         /v1/status.json,                0",
         "false, status --check,        200 200,     /v1/status /v1/check,           0",
         "true,  status --check,        200 409,     /v1/table/ /v1/check,           1",

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code onlink members}, {@code onlink paths --all} and {@code /targets}. */
 class MeshPagesTest {
-    private static final Set<Feature> PREFER = Set.of(Feature.REPORTS, Feature.ENCRYPT);
+    private static final Set<Feature> PREFER = Set.of(Feature.ENCRYPT);
     private static final Map<String, String> USUAL = Map.of("mesh keys", "aa");
 
     /** The host "h" and a number. */
@@ -44,7 +44,7 @@ class MeshPagesTest {
                 kind,
                 number,
                 List.of(Prefix.parse("10.42." + number + ".0/24")),
-                "0.3.0",
+                "0.9.0",
                 features,
                 httpPort,
                 Optional.empty());
@@ -88,18 +88,18 @@ class MeshPagesTest {
                         host(1, PREFER, USUAL, 2, ""),
                         host(2, PREFER, Map.of("mesh keys", "bb,aa"), 1, "IP forwarding is off"),
                         host(3, PREFER, USUAL, 2, ""),
-                        missing(member(4, Kind.ALIVE, Set.of(), -1)),
+                        missing(member(4, Kind.ALIVE, Set.of(), 0)),
                         missing(member(5, Kind.ALIVE, PREFER, 0)),
                         missing(member(6, Kind.SILENT, PREFER, 0)),
                         missing(dead(7)))))
                 .isEqualTo("""
                 NAME  ADDRESS    SUBNETS       VERSION  STATE      ENCRYPTION  PROBLEM
-                h1    192.0.2.1  10.42.1.0/24  0.3.0    ok         prefer:2/2  -
-                h2    192.0.2.2  10.42.2.0/24  0.3.0    problem    prefer:1/2  IP forwarding is off
-                h3    192.0.2.3  10.42.3.0/24  0.3.0    ok         prefer:2/2  -
-                h4    192.0.2.4  10.42.4.0/24  0.3.0    older      off         -
-                h5    192.0.2.5  10.42.5.0/24  0.3.0    no-answer  prefer      no reply
-                h6    192.0.2.6  10.42.6.0/24  0.3.0    silent     prefer      -
+                h1    192.0.2.1  10.42.1.0/24  0.9.0    ok         prefer:2/2  -
+                h2    192.0.2.2  10.42.2.0/24  0.9.0    problem    prefer:1/2  IP forwarding is off
+                h3    192.0.2.3  10.42.3.0/24  0.9.0    ok         prefer:2/2  -
+                h4    192.0.2.4  10.42.4.0/24  0.9.0    no-answer  off         no reply
+                h5    192.0.2.5  10.42.5.0/24  0.9.0    no-answer  prefer      no reply
+                h6    192.0.2.6  10.42.6.0/24  0.9.0    silent     prefer      -
                 h7    192.0.2.7  -             -        dead       -           its routes were removed at 2026-01-31T12:00:00Z
 
                 differs   encrypt: off on h4; prefer on h1, h2, h3, h5, h6
@@ -114,19 +114,18 @@ class MeshPagesTest {
                 .isEqualTo(Response.text(504, "h7 is dead: its routes were removed at 2026-01-31T12:00:00Z"));
         assertThat(MeshApi.whyNotAsked("h6", member(6, Kind.SILENT, PREFER, 0)))
                 .isEqualTo(Response.text(504, "the agent of h6 is silent; run 'onlink status' on 192.0.2.6"));
-        assertThat(MeshApi.whyNotAsked("h4", member(4, Kind.ALIVE, Set.of(), -1)))
-                .isEqualTo(Response.text(
-                        409, "h4 runs Onlink 0.3.0, which cannot be asked; run 'onlink status' there, or upgrade it"));
+        assertThat(MeshApi.whyNotAsked("h4", member(4, Kind.CHOOSING, Set.of(), 0)))
+                .isEqualTo(Response.text(409, "h4 has no subnet yet; run 'onlink status' there"));
     }
 
     @Test
     void requireIsSafeOnlyIfEveryPairEncrypts() {
         Host good = host(1, PREFER, USUAL, 2, "");
-        Host older = missing(member(2, Kind.ALIVE, Set.of(Feature.ENCRYPT), -1));
+        Host unanswered = missing(member(2, Kind.ALIVE, Set.of(Feature.ENCRYPT), 0));
         Host silent = missing(member(3, Kind.SILENT, PREFER, 0));
 
-        assertThat(MembersPage.json(mesh(good, older))).contains("\"require\":{\"safe\":\"yes\",\"hosts\":[]}");
-        assertThat(MembersPage.json(mesh(good, older, silent)))
+        assertThat(MembersPage.json(mesh(good, unanswered))).contains("\"require\":{\"safe\":\"yes\",\"hosts\":[]}");
+        assertThat(MembersPage.json(mesh(good, unanswered, silent)))
                 .contains("{\"safe\":\"unknown\",\"hosts\":[\"h2\",\"h3\"]}");
         assertThat(MembersPage.json(new Survey(List.of(good), false, List.of())))
                 .contains("\"safe\":\"unknown\"");
@@ -138,7 +137,7 @@ class MeshPagesTest {
 
     @Test
     void hostWithoutEspHasTheSettingOfItsReport() {
-        Set<Feature> noEsp = Set.of(Feature.REPORTS, Feature.WIREGUARD, Feature.KEY_EXCHANGE);
+        Set<Feature> noEsp = Set.of(Feature.WIREGUARD, Feature.KEY_EXCHANGE);
         Map<String, String> prefer = Map.of("encrypt", "prefer");
         Host usual = host(1, PREFER, prefer, 2, "");
         Survey byWireGuard = mesh(usual, host(2, noEsp, prefer, 2, ""));
@@ -147,7 +146,7 @@ class MeshPagesTest {
         assertThat(MembersPage.json(byWireGuard)).doesNotContain("off");
         assertThat(MembersPage.text(mesh(usual, host(2, noEsp, prefer, 0, ""))))
                 .contains("prefer:0/2", "require is not safe: some traffic of h2 is not encrypted");
-        assertThat(MembersPage.text(mesh(usual, host(2, Set.of(Feature.REPORTS, Feature.WIREGUARD), prefer, 2, ""))))
+        assertThat(MembersPage.text(mesh(usual, host(2, Set.of(Feature.WIREGUARD), prefer, 2, ""))))
                 .contains("require is not safe: it needs the module xfrm_user on h2");
     }
 
@@ -163,7 +162,7 @@ class MeshPagesTest {
                                 path("h2", PathVerdict.OK, true),
                                 path("h3", PathVerdict.LOSSY, true)),
                         host(2, PREFER, USUAL, 0, "", path("h1", PathVerdict.NOT_PROBED, false)),
-                        missing(member(3, Kind.ALIVE, Set.of(), -1)),
+                        missing(member(3, Kind.ALIVE, Set.of(), 0)),
                         missing(dead(4)))))
                 .isEqualTo("""
                         1  2  3
@@ -175,7 +174,7 @@ class MeshPagesTest {
 
                 path      h1 to h3: lossy
                 path      h2 to h3: h2 does not know that host
-                older     h3
+                no-answer h3
                 dead      h4
                 paths     2 pass, 2 are bad; 2 of 3 hosts answered
                 """);
@@ -214,7 +213,7 @@ class MeshPagesTest {
         List<MemberStatus> members = List.of(
                 member(1, Kind.SELF, PREFER, 9115),
                 member(2, Kind.ALIVE, PREFER, 0),
-                member(3, Kind.SILENT, Set.of(), -1),
+                member(3, Kind.SILENT, Set.of(), 9115),
                 member(4, Kind.REFUSED, PREFER, 5115),
                 dead(5));
 
@@ -224,8 +223,7 @@ class MeshPagesTest {
                 {"targets":["192.0.2.5:5115"],"labels":{"instance":"h5"}}]
                 """);
         assertThat(TargetsPage.source(members).body())
-                .startsWith("http://192.0.2.1:9115/targets\nPrometheus will not find h2;")
-                .contains("older agents: h3;");
+                .startsWith("http://192.0.2.1:9115/targets\nPrometheus will not find h2;");
         assertThat(TargetsPage.source(List.of(member(1, Kind.SELF, PREFER, 0))).status())
                 .isEqualTo(409);
     }

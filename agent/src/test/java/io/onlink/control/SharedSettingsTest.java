@@ -8,7 +8,6 @@ import io.onlink.base.config.FreshHost;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.control.Survey.Host;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.MemberStatus;
@@ -88,7 +87,7 @@ class SharedSettingsTest {
                 number,
                 List.of(),
                 "0.7.0",
-                Set.of(Feature.REPORTS),
+                Set.of(),
                 0,
                 Optional.empty());
     }

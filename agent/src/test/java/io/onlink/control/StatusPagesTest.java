@@ -79,7 +79,7 @@ class StatusPagesTest {
     }
 
     private String terminal() {
-        return StatusTable.text(build()).replaceAll("\u001b\\[[0-9;]*m", "");
+        return StatusTable.text(build(), StatusTable.USUAL_COLUMNS).replaceAll("\u001b\\[[0-9;]*m", "");
     }
 
     private String verdict() {
@@ -110,7 +110,7 @@ class StatusPagesTest {
 
                 guard     nftables
                 """);
-        assertThat(StatusTable.text(build())).startsWith("\u001b[32mok\u001b[0m: ");
+        assertThat(StatusTable.text(build(), StatusTable.USUAL_COLUMNS)).startsWith("\u001b[32mok\u001b[0m: ");
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.ListFile;
@@ -117,7 +116,6 @@ class Released060FormatsTest {
     @Test
     void newHostIsHeardWithBothWantedSubnets() throws IOException {
         Advertisement chooser = advertisement("chooser");
-        assertThat(chooser.features()).contains(Feature.KNOWS_RESERVATIONS);
         assertThat(chooser.reservations().wanted()).contains(Prefix.parse("10.42.2.0/24"));
         assertThat(chooser.reservations().wantedIpv6()).contains(Prefix.parse("fd42:0:0:200::/64"));
     }

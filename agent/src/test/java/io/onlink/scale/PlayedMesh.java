@@ -308,7 +308,7 @@ public final class PlayedMesh {
     /** These, and the features of a host with the settings of init. The played peers answer no offer of a fallback. */
     private static Set<Feature> features(Feature... more) {
         Set<Feature> features = EnumSet.of(
-                Feature.REPORTS, Feature.UDP, Feature.WIREGUARD, Feature.RELAYED, Feature.RELAYS, Feature.BRIDGE);
+                Feature.BASELINE, Feature.UDP, Feature.WIREGUARD, Feature.RELAYED, Feature.RELAYS, Feature.BRIDGE);
         features.addAll(List.of(more));
         if (SERVICES > 0) {
             features.add(Feature.DNS);

@@ -128,7 +128,6 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
         Set<Feature> features = new HashSet<>(encryptionFeatures());
         features.addAll(Relay.features(carriers, true));
         features.add(Feature.CHECKS_BACK);
-        features.add(Feature.KNOWS_SHARED_NAT);
         if (behindNat) {
             features.add(Feature.BEHIND_SHARED_NAT);
         }

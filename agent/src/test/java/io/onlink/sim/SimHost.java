@@ -386,10 +386,6 @@ final class SimHost {
 
     private Set<Feature> features() {
         Set<Feature> features = new HashSet<>(setup.features(world.routers().home(this) != 0));
-        if (world.plan().playsLives()) {
-            features.add(Feature.FORGETS);
-            features.add(Feature.PASSES_NEWS);
-        }
         if (shortLived) {
             features.add(Feature.EPHEMERAL);
         }

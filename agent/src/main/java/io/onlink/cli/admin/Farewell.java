@@ -134,8 +134,8 @@ final class Farewell {
                 new Claim(nodeIp, List.of(), 0, grant, false, Reservations.NONE),
                 new Capabilities(
                         config.sharedNat()
-                                ? Set.of(Feature.KNOWS_SHARED_NAT, Feature.BEHIND_SHARED_NAT)
-                                : Set.of(Feature.KNOWS_SHARED_NAT),
+                                ? Set.of(Feature.BASELINE, Feature.BEHIND_SHARED_NAT)
+                                : Set.of(Feature.BASELINE),
                         new Attachment(List.of(), 0, 0, 0, site)));
         Keyring keys = config.insecure()
                 ? Keyring.INSECURE

@@ -4,7 +4,6 @@ import io.onlink.base.config.Scope;
 import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
 import io.onlink.feature.grants.Authority;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
@@ -131,29 +129,6 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
     /** Throws {@link IllegalArgumentException} if one is invalid. */
     public List<Seed> seeds() {
         return values(Setting.SEED).stream().map(Seed::parse).toList();
-    }
-
-    /**
-     * Leaves out the seeds in the range of placeholders, because version 0.3.0 lists them like addresses. It lists itself first. If
-     * that seed is in the range, real hosts use the range, and all seeds stay.
-     */
-    public Invitation withoutPlaceholders() {
-        Predicate<String> inRange = place ->
-                Seed.parse(place).address().filter(Placeholder.RANGE::contains).isPresent();
-        if (values(Setting.SEED).stream().limit(1).allMatch(inRange)) {
-            return this;
-        }
-        String seed = Setting.SEED.key() + "=";
-        return new Invitation(
-                settings.stream()
-                        .filter(one -> !one.startsWith(seed) || !inRange.test(one.substring(seed.length())))
-                        .toList(),
-                files,
-                new Extras(
-                        extras.retired,
-                        extras.witnesses.stream().filter(inRange.negate()).toList(),
-                        extras.nodeKey,
-                        extras.grant));
     }
 
     /** The content of the grant file for the new host. */

@@ -270,7 +270,7 @@ public final class JoinCommand {
             Invitation invitation = Invitation.read(call.streams().in());
             // Refuses seeds and grants that cannot be read.
             var unused = List.of(invitation.seeds(), invitation.verified(), invitation.isRenewal());
-            return invitation.withoutPlaceholders();
+            return invitation;
         } catch (IOException e) {
             throw ExitException.config("cannot read the invitation: " + e.getMessage());
         } catch (IllegalArgumentException e) {

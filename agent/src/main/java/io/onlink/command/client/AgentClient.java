@@ -84,7 +84,7 @@ public final class AgentClient {
     }
 
     public Printout table(int columns) throws ExitException {
-        return page("/v1/table/" + columns, "/v1/status.tty", "/v1/status");
+        return page("/v1/table/" + columns);
     }
 
     public Printout tableWithRates(int columns) throws ExitException {

@@ -66,10 +66,7 @@ public final class Detours {
             FrameType.RECEIPT,
             FrameType.FALLBACK);
 
-    /**
-     * The frame types that take a detour only if no direct path exists. Only helpers that advertise {@code
-     * KNOWS_SHARED_NAT} pass them on.
-     */
+    /** The frame types that take a detour only if no direct path exists. */
     private static final Set<FrameType> WITHOUT_PATH = EnumSet.of(FrameType.SUBNET_ACK, FrameType.UNANSWERED);
 
     /** A helper that has passed on a frame within this many nanoseconds is probably still alive, and is used again. */

@@ -80,11 +80,7 @@ public final class Agent {
         MemberTable.Policy policy = new MemberTable.Policy(
                 settings.hold(), settings.holdLimitsTunnel(), settings.keepWhenIsolated(), this::isCredible);
         this.members = new MemberTable(
-                policy,
-                context.memory().keyProofs(),
-                context.memory().register(),
-                evidence,
-                context.additions().newcomers());
+                policy, context.memory().keyProofs(), context.memory().register(), evidence);
         this.passes = new Passes(settings, self, context, members, evidence);
         this.schedule = new PassSchedule(settings.resync(), random, now);
         List<Advertisement> cached = context.memory().cachedPeers().stream()

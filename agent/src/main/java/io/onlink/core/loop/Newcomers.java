@@ -8,7 +8,7 @@ import io.onlink.core.mesh.member.MemberTable;
 import java.util.List;
 
 /** Tells each newcomer whether this host objects to the subnet that it wants. The loop calls it in each pass. */
-public interface Newcomers extends MemberTable.Observer {
+public interface Newcomers {
     /**
      * Tells the newcomers whose wanted subnets are free that this host agrees. Returns the objections: the subnets that
      * this host's advertisement must show as taken.

@@ -27,8 +27,6 @@ public enum Feature {
     ENCRYPT(7),
     /** The node requires encryption: it exchanges no overlay traffic with its peers in clear text. */
     ENCRYPT_REQUIRED(8),
-    /** The node answers requests for its status, and says where it serves metrics. */
-    REPORTS(9),
     /** The node uses WireGuard with peers that also advertise this feature. */
     WIREGUARD(10),
     /** The node passes gossip on for members that do not reach each other, and accepts such gossip. */
@@ -39,28 +37,23 @@ public enum Feature {
     RELAYS(13),
     /** The node is short-lived: when it loses its routes, its peers forget it as if it had left. */
     EPHEMERAL(14),
-    /** The node does not expect lost short-lived hosts back, and forgets a host when {@code onlink forget} says so. */
-    FORGETS(15),
     /** The node accepts IPv6 trials that a peer sends from one address per carrier, to pass reverse path filters. */
     TRIAL_SOURCES(16),
     /** The node lowers the MTU of its route to a peer until its probes reach that peer unfragmented. */
     AVOIDS_FRAGMENTS(17),
     /** The node has a bridge for its workloads, with the first host address of the node's subnet. */
     BRIDGE(18),
-    /** The node is a newcomer, and stops waiting for objections to its subnet once all members have agreed to it. */
-    AWAITS_ACKNOWLEDGEMENTS(19),
     /** When a peer reports that its probes to the node get no reply, the node probes that peer at once. */
     CHECKS_BACK(20),
     /** The node is behind shared NAT, advertises a placeholder, and connects to a peer on its {@code CALL_BACK}. */
     BEHIND_SHARED_NAT(21),
-    /** The node supports hosts behind shared NAT: it replies to their packets' source, and forwards their frames. */
-    KNOWS_SHARED_NAT(22),
     /** A name server at the node's IPv4 tunnel address answers for the node's workloads. */
     DNS(23),
-    /** The newcomer knows that subnets are reserved for hosts without routes. If none is free, it takes the oldest. */
-    KNOWS_RESERVATIONS(24),
-    /** When the node learns that a host was removed or forgotten by a command, it tells other members. */
-    PASSES_NEWS(25);
+    /** The node runs 0.8.0 or later. It also sets the bits 9, 15, 19, 22 and 24, which 0.8.0 expects of its peers. */
+    BASELINE(25);
+
+    /** An agent of 0.8.0 sends reports, orders, acknowledgements and NAT traffic only to peers with these bits. */
+    private static final int SENT_WITH_BASELINE = 1 << 9 | 1 << 15 | 1 << 19 | 1 << 22 | 1 << 24;
 
     private static final int KNOWN = encode(EnumSet.allOf(Feature.class));
 
@@ -79,7 +72,7 @@ public enum Feature {
         for (Feature feature : features) {
             bits |= feature.mask;
         }
-        return bits;
+        return features.contains(BASELINE) ? bits | SENT_WITH_BASELINE : bits;
     }
 
     /** Returns the features in the bit mask of an advertisement. Unknown bits are ignored. */

@@ -34,7 +34,7 @@ public record SharedNat(boolean here, Optional<Ipv4> there, boolean needsRelay, 
         if (!here && !there) {
             return self.isBehindSharedNat() || advert.isBehindSharedNat() ? BESIDE : NONE;
         }
-        boolean needsRelay = here && (there || !advert.features().contains(Feature.KNOWS_SHARED_NAT));
+        boolean needsRelay = here && there;
         return new SharedNat(
                 here,
                 there ? Optional.of(advert.privateIp()) : Optional.empty(),

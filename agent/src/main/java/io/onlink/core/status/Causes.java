@@ -53,7 +53,6 @@ final class Causes {
         explains(NO_SUBNET, STARTING);
         explains(CHOOSING, STARTING);
         explains(ISOLATED, PEER_SILENT);
-        explains(TOO_OLD_FOR_NAT, INDIRECT_ONLY);
 
         // Causes in the paths to peers.
         explains(INDIRECT_ONLY, NOT_ENCRYPTED);

@@ -93,7 +93,6 @@ public enum Code {
     STALE_SEEDS(Doctor.PASSES, "", "no seed in the settings is a member"),
     RETIRED_KEY(Doctor.PASSES, "", "another address uses a retired mesh key"),
     UNCONFIRMED(Doctor.PASSES, "", "a host that joined just after a rotation has not shown the new key yet"),
-    TOO_OLD_FOR_NAT(Doctor.PASSES, "", "a member is too old for the hosts behind shared NAT"),
     INDIRECT_ONLY(Doctor.PASSES, "", "a peer is heard only through other hosts"),
     NOT_ENCRYPTED(Doctor.PASSES, "", "ESP does not pass, or only one of two hosts encrypts"),
     NO_KEYS(Doctor.PASSES, "", "a pair that must encrypt waits for keys"),

@@ -17,7 +17,7 @@ import java.util.Set;
  * @param address the host's address; for a dead host, only the one at which it was reached
  * @param boot the boot id of its agent's last known run; 0 for a dead host
  * @param version its agent's version; empty for a dead host
- * @param httpPort the port at which it serves metrics on its node IP; 0 if it does not, -1 if its agent does not tell
+ * @param httpPort the port at which it serves metrics on its node IP; not positive if it serves none
  * @param deadSince present only for a dead host
  */
 public record MemberStatus(
@@ -46,8 +46,6 @@ public record MemberStatus(
     }
 
     public static MemberStatus of(Advertisement node, Kind kind) {
-        int httpPort =
-                node.features().contains(Feature.REPORTS) ? node.attachment().httpPort() : -1;
         return new MemberStatus(
                 node.name(),
                 node.address(),
@@ -56,7 +54,7 @@ public record MemberStatus(
                 node.subnets(),
                 node.run().version(),
                 node.features(),
-                httpPort,
+                node.attachment().httpPort(),
                 Optional.empty());
     }
 
@@ -73,9 +71,9 @@ public record MemberStatus(
                 Optional.of(host.since()));
     }
 
-    /** Returns whether this host can ask the member for a report: it is another host, is heard, and supports that. */
+    /** Returns whether this host can ask the member for a report: it is another host with a subnet, and is heard. */
     public boolean canBeAsked() {
-        return (kind == Kind.ALIVE || kind == Kind.REFUSED) && features.contains(Feature.REPORTS);
+        return kind == Kind.ALIVE || kind == Kind.REFUSED;
     }
 
     /** Returns the member's setting {@code encrypt}, as it advertises it: off, prefer or require. */

@@ -13,7 +13,7 @@ public final class NatFeature implements Extension {
 
     @Override
     public void join(AgentParts agent, HostParts host, Advertisement self, GossipDriver gossip) {
-        agent.add(new NatHosts(self, agent.config().tunnel(), gossip, agent.history()));
+        agent.add(new NatHosts(self, agent.config().tunnel(), gossip));
     }
 
     @Override

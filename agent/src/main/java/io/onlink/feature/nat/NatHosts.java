@@ -8,15 +8,11 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.ReconcileResult;
-import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.linux.TestPackets;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.KernelException;
-import io.onlink.observe.history.History;
-import io.onlink.observe.history.ProblemLog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -37,16 +33,15 @@ public final class NatHosts implements Subsystem {
     private final Advertisement self;
     private final String tunnel;
     private final Membership gossip;
-    private final ProblemLog problems;
+
     private volatile Collection<Advertisement> peers = List.of();
     private volatile boolean complete;
     private volatile boolean usesWireGuard;
 
-    public NatHosts(Advertisement self, String tunnel, Membership gossip, History history) {
+    public NatHosts(Advertisement self, String tunnel, Membership gossip) {
         this.self = self;
         this.tunnel = tunnel;
         this.gossip = gossip;
-        this.problems = new ProblemLog(history);
     }
 
     /** Sends test packets to a new host, and returns its advice. Returns empty until this host knows the mesh. */
@@ -76,10 +71,6 @@ public final class NatHosts implements Subsystem {
         ReconcileResult result = report.result();
         usesWireGuard =
                 result != null && result.dump().link(Device.WIREGUARD_LINK).isPresent();
-        problems.update(
-                all().anyMatch(Advertisement::isBehindSharedNat)
-                        ? all().flatMap(host -> tooOld(host).stream()).toList()
-                        : List.of());
     }
 
     private Stream<Advertisement> all() {
@@ -116,16 +107,7 @@ public final class NatHosts implements Subsystem {
 
     /** Returns why no host behind shared NAT can join a mesh of these hosts, or "" if one can. */
     static String obstacle(List<Advertisement> hosts) {
-        List<String> old = hosts.stream()
-                .filter(host -> tooOld(host).isPresent())
-                .map(host -> host.name() + " (" + host.run().version() + ")")
-                .toList();
-        if (!old.isEmpty()) {
-            return "these members are too old, and would not reach it or would send its packets unencrypted to"
-                    + " their default route: "
-                    + Problem.some(old) + ". Upgrade them";
-        }
-        Set<Feature> needed = Set.of(Feature.KNOWS_SHARED_NAT, Feature.WIREGUARD, Feature.RELAYS);
+        Set<Feature> needed = Set.of(Feature.WIREGUARD, Feature.RELAYS);
         return hosts.stream()
                         .anyMatch(host ->
                                 host.publicIp().isPublic() && host.features().containsAll(needed))
@@ -134,31 +116,9 @@ public final class NatHosts implements Subsystem {
                         + " above 0, and 'onlink set wireguard=auto relay=auto'";
     }
 
-    /**
-     * Returns an error if the host's agent is too old for shared NAT. An agent that does not know placeholders uses
-     * them as addresses. That is safe only if it encrypts all packets, and useful only with relays.
-     */
-    private static Optional<Problem> tooOld(Advertisement host) {
-        Set<Feature> features = host.features();
-        boolean safe = features.contains(Feature.ENCRYPT_REQUIRED);
-        if (host.subnets().isEmpty()
-                || features.contains(Feature.KNOWS_SHARED_NAT)
-                || (safe && features.contains(Feature.RELAYED))) {
-            return Optional.empty();
-        }
-        return Optional.of(Code.TOO_OLD_FOR_NAT
-                .error(host.name() + " runs Onlink " + host.run().version()
-                        + (safe
-                                ? " without relays, and does not reach hosts behind shared NAT"
-                                : ", which can send packets for hosts behind shared NAT unencrypted to"
-                                        + " its default route"))
-                .about(host.name())
-                .advise("upgrade " + host.name()));
-    }
-
     @Override
     public void describe(NodeStatus.Builder to) {
-        problems.current().forEach(to::problem);
+
         if (self.isBehindSharedNat()) {
             to.fact("address", "this host is behind NAT; it uses WireGuard and relays outside its private network");
         }

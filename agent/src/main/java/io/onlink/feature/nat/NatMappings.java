@@ -198,7 +198,8 @@ public final class NatMappings implements Addressing {
         Set<Long> before = kept.stream().map(Advertisement::boot).collect(Collectors.toSet());
         kept = outside.stream()
                 .filter(advert -> !anyPublic || advert.publicIp().isPublic())
-                .sorted(Comparator.comparing((Advertisement advert) -> !canHelp(advert))
+                .sorted(Comparator.comparing(
+                                (Advertisement advert) -> !advert.features().contains(Feature.DETOURS))
                         .thenComparing(Advertisement::name))
                 .limit(MAX_KEPT)
                 .toList();
@@ -206,11 +207,6 @@ public final class NatMappings implements Addressing {
                 .filter(advert -> self.isBehindSharedNat() && !before.contains(advert.boot()))
                 .limit(PER_ROUND)
                 .toList();
-    }
-
-    private static boolean canHelp(Advertisement advert) {
-        return advert.features().contains(Feature.KNOWS_SHARED_NAT)
-                && advert.features().contains(Feature.DETOURS);
     }
 
     /** Returns the nanoseconds until the next keepalives. Overload adds a delay, unless a mapping would expire. */
@@ -234,7 +230,7 @@ public final class NatMappings implements Addressing {
     public synchronized List<Long> helpers() {
         long now = clock.getAsLong();
         return kept.stream()
-                .filter(NatMappings::canHelp)
+                .filter(advert -> advert.features().contains(Feature.DETOURS))
                 .map(Advertisement::boot)
                 .sorted(Comparator.comparingLong(
                         boot -> sources.containsKey(boot) ? now - sources.get(boot).at : LIFETIME))

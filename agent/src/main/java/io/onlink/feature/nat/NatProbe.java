@@ -42,7 +42,7 @@ import java.util.function.BooleanSupplier;
  * </pre>
  *
  * <p>The question is a frame of the type {@code WHERE}. {@code onlink join} may put its placeholder (4 bytes) into it.
- * A member that advertises {@code KNOWS_SHARED_NAT} then also answers with a {@link NatAdvice}.
+ * The member then also answers with a {@link NatAdvice}.
  */
 public final class NatProbe {
     static final int ROUNDS = 6;
@@ -128,7 +128,7 @@ public final class NatProbe {
      * packets of its carriers to this host's public address. Takes up to 3 s.
      *
      * @param enough says whether enough test packets have arrived, so that the question need not be repeated
-     * @return the answers by member. An agent without {@code KNOWS_SHARED_NAT} gives none
+     * @return the answers by member
      */
     public static Map<Ipv4, NatAdvice> advice(
             Ipv4 bind, int port, Keyring keys, List<Contact> members, Ipv4 placeholder, BooleanSupplier enough)

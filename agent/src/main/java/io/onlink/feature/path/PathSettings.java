@@ -43,7 +43,6 @@ public record PathSettings(
     public static Set<Feature> features(Config config, List<Prefix> subnets) {
         Set<Feature> features = new HashSet<>(
                 Relay.features(config.carriers(), !Family.IPV4.among(subnets).isEmpty()));
-        features.add(Feature.KNOWS_SHARED_NAT);
         if (config.sharedNat()) {
             features.add(Feature.BEHIND_SHARED_NAT);
             // Its uplink is probably the slowest of the mesh.

@@ -132,7 +132,7 @@ public final class Requests implements AutoCloseable {
     }
 
     /**
-     * Sends the question to the runs with these boot ids, which must advertise {@code Feature.REPORTS}.
+     * Sends the question to the runs with these boot ids.
      *
      * @return the answers by boot id, when all have come or after {@link #PATIENCE}; empty if too many calls are under
      *     way

@@ -4,7 +4,6 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.mesh.member.HostRegister;
@@ -172,7 +171,6 @@ public final class Roster implements Subsystem {
         List<String> outside = all.stream()
                 .filter(node -> !node.publicIp().isPrivate())
                 .sorted(Comparator.comparing(Advertisement::isEphemeral)
-                        .thenComparing(node -> !node.features().contains(Feature.KNOWS_SHARED_NAT))
                         .thenComparing(node -> node.attachment().site().nat().isPresent()))
                 .map(node -> node.publicIp() + ":" + node.gossipPort())
                 .limit(MAX_ASKED)

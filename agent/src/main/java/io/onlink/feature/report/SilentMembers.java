@@ -2,7 +2,6 @@ package io.onlink.feature.report;
 
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.Code;
@@ -62,9 +61,7 @@ public final class SilentMembers {
         }
         askAt = now + PAUSE.toNanos();
         return known.stream()
-                .filter(advert -> advert.features().contains(Feature.REPORTS)
-                        && !advert.subnets().isEmpty()
-                        && !silent.containsKey(advert.name()))
+                .filter(advert -> !advert.subnets().isEmpty() && !silent.containsKey(advert.name()))
                 .sorted(Comparator.comparing((Advertisement advert) -> advert.seniority() == 0)
                         .thenComparingLong(Advertisement::seniority))
                 .limit(WITNESSES)

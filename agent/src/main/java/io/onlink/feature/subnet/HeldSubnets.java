@@ -2,7 +2,6 @@ package io.onlink.feature.subnet;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Reservations;
@@ -11,9 +10,7 @@ import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,9 +25,6 @@ public final class HeldSubnets {
     private final Supplier<ReservedSubnets> reserved;
     private final Function<NodeName, List<Prefix>> lastSubnets;
 
-    /** The boot id, by host, of each run that has found no free subnet and is too old to know about reservations. */
-    private final Map<NodeName, Long> foundNothing = new HashMap<>();
-
     HeldSubnets(HostRegister register) {
         this.reserved = register::reserved;
         this.lastSubnets = register::lastSubnets;
@@ -40,23 +34,6 @@ public final class HeldSubnets {
     public HeldSubnets(ReservedSubnets reserved) {
         this.reserved = () -> reserved;
         this.lastSubnets = name -> List.of();
-    }
-
-    /**
-     * Handles the advertisement {@code now} of a peer that owns no subnet. If the peer asked for a subnet in {@code
-     * before} and asks for none in {@code now}, it has found no free subnet. If the peer's Onlink release also predates
-     * the reservation of subnets for unreachable hosts, this agent lets the peer take a reserved subnet.
-     */
-    void claimsNothing(Advertisement before, Advertisement now) {
-        if (!now.features().contains(Feature.KNOWS_RESERVATIONS)
-                && before.reservations().wanted().isPresent()
-                && now.reservations().wanted().isEmpty()) {
-            foundNothing.put(now.name(), before.boot());
-        }
-    }
-
-    void forgetSearch(NodeName name) {
-        foundNothing.remove(name);
     }
 
     /**
@@ -75,7 +52,7 @@ public final class HeldSubnets {
                 .filter(one -> one.reservations().wanted().isPresent())
                 .toList()) {
             Prefix wanted = node.reservations().wanted().orElseThrow();
-            List<Held> expected = reservedFor(node);
+            List<Held> expected = reserved.get().heldFor(node);
             earlierSubnets(node, expected).stream()
                     .filter(subnet -> subnet.family() == wanted.family() && !subnet.equals(wanted))
                     .forEach(subnet -> held.add(new Held(node.name(), subnet)));
@@ -110,17 +87,11 @@ public final class HeldSubnets {
      * subnet is reserved for another host, or if {@code chooser} had a different subnet before.
      */
     public boolean objectsTo(Advertisement chooser) {
-        List<Held> expected = reservedFor(chooser);
+        List<Held> expected = reserved.get().heldFor(chooser);
         List<Prefix> before = earlierSubnets(chooser, expected);
         Optional<Prefix> wanted = chooser.reservations().wanted();
         boolean wantsEarlierSubnet = wanted.isPresent() && before.contains(wanted.get());
         return !inTheWay(chooser, expected).isEmpty() || (!before.isEmpty() && !wantsEarlierSubnet);
-    }
-
-    private List<Held> reservedFor(Advertisement chooser) {
-        return Long.valueOf(chooser.boot()).equals(foundNothing.get(chooser.name()))
-                ? List.of()
-                : reserved.get().heldFor(chooser);
     }
 
     private List<Prefix> earlierSubnets(Advertisement chooser, List<Held> expected) {

@@ -1,7 +1,6 @@
 package io.onlink.feature.subnet;
 
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Peer;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -40,8 +39,7 @@ public final class SubnetAcks {
         acknowledged = peers.size() > MAX_PEERS
                 ? List.of()
                 : peers.stream()
-                        .filter(chooser -> chooser.reservations().wanted().isPresent()
-                                && chooser.features().contains(Feature.AWAITS_ACKNOWLEDGEMENTS))
+                        .filter(chooser -> chooser.reservations().wanted().isPresent())
                         .filter(chooser -> before.contains(chooser)
                                 || !(competes(self, chooser)
                                         || peers.stream().anyMatch(other -> competes(other, chooser))

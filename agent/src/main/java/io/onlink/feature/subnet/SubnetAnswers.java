@@ -34,16 +34,6 @@ public final class SubnetAnswers implements Newcomers {
     }
 
     @Override
-    public void claimsNothing(Advertisement before, Advertisement now) {
-        subnets.claimsNothing(before, now);
-    }
-
-    @Override
-    public void lost(NodeName name) {
-        subnets.forgetSearch(name);
-    }
-
-    @Override
     public List<Held> answer(
             MemberTable members,
             LocalClaim own,

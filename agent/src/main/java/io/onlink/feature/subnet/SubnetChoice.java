@@ -36,9 +36,9 @@ import java.util.Set;
  * <p>Times are arguments, in nanoseconds of a monotonic clock.
  *
  * <p>A member objects if it still routes the subnet to a silent host, or if it remembers another subnet that the node
- * had before. The node needs its timer in these cases: an acknowledgement is lost; a member has no direct path, or runs
- * 0.3.0 or older; the node has more than {@link SubnetAcks#MAX_PEERS} peers, cannot have its former subnet, or was
- * paused; no member has a subnet yet, or the only seed has just restarted or lost its state. In the last two cases,
+ * had before. The node needs its timer in these cases: an acknowledgement is lost; a member has no direct path; the
+ * node has more than {@link SubnetAcks#MAX_PEERS} peers, cannot have its former subnet, or was paused;
+ * no member has a subnet yet, or the only seed has just restarted or lost its state. In the last two cases,
  * other members may still be looking for these hosts. If all known hosts have acknowledged, the timer begins when the
  * last of them appeared.
  */

@@ -10,7 +10,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,19 +109,6 @@ class InvitationTest {
 
     private static Invitation read(String text, Charset charset) throws IOException {
         return Invitation.read(new ByteArrayInputStream(text.getBytes(charset)));
-    }
-
-    @Test
-    void placeholdersOfAReleasedInviterAreDropped() {
-        Invitation.Extras extras =
-                new Invitation.Extras(List.of(), List.of("192.0.2.1:5114", "198.19.0.7:5114"), Optional.empty(), "");
-        Invitation cleaned =
-                new Invitation(List.of("seed=192.0.2.1", "seed=198.19.0.7"), Map.of(), extras).withoutPlaceholders();
-        assertThat(cleaned.settings()).containsExactly("seed=192.0.2.1");
-        assertThat(cleaned.extras().witnesses()).containsExactly("192.0.2.1:5114");
-
-        Invitation real = new Invitation(List.of("seed=198.19.0.1", "seed=198.19.0.7"), Map.of(), extras);
-        assertThat(real.withoutPlaceholders()).isEqualTo(real);
     }
 
     @Test

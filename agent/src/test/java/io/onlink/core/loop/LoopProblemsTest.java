@@ -38,8 +38,7 @@ class LoopProblemsTest {
             new MemberTable.Policy(Duration.ofMinutes(1), false, true, member -> true),
             KeyProofs.none(),
             HostRegister.inMemory(),
-            name -> false,
-            new MemberTable.Observer() {});
+            name -> false);
     private final LocalClaim claim =
             new LocalClaim(Claims.atA().self(), Claims.atA().rules());
 

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Attachment;
-import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claims;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.member.KnownNode;
@@ -38,12 +35,7 @@ class ReservationsTest {
     private final DrivenAgent a = new DrivenAgent(0);
 
     private static Advertisement wants(String host, String subnet) {
-        Advertisement run = Claims.one(host).reserving(new Reservations(Optional.of(Prefix.parse(subnet)), List.of()));
-        return new Advertisement(
-                run.name(),
-                run.run(),
-                run.claim(),
-                new Capabilities(Set.of(Feature.AWAITS_ACKNOWLEDGEMENTS), Attachment.NONE));
+        return Claims.one(host).reserving(new Reservations(Optional.of(Prefix.parse(subnet)), List.of()));
     }
 
     /**
@@ -131,19 +123,6 @@ class ReservationsTest {
     void renamedHostKeepsItsSubnet() throws InterruptedException {
         dies(B);
         assertThat(alive(C, wants("n 172.16.165.2", "10.42.2.0/24"))).isEmpty();
-    }
-
-    /**
-     * Agents up to version 0.5.0 cannot pick the subnet that has been reserved longest for a lost host, because they do
-     * not read the age of a reservation. If such an agent finds no free subnet, it withdraws its request for a subnet
-     * and searches again after a minute. Peers that saw the withdrawal then let it take a reserved subnet.
-     */
-    @Test
-    void olderAgentGetsAReservedSubnetIfNoneIsFree() throws InterruptedException {
-        dies(B);
-        alive(C, N);
-        alive(C, N.reserving(Reservations.NONE));
-        assertThat(alive(C, N)).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.onlink.core.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.BitSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,15 @@ class FeatureTest {
     void bitsNeverChange(Feature feature, int bit) {
         assertThat(Feature.encode(Set.of(feature))).isEqualTo(1 << bit);
         assertThat(Feature.decode(1 << bit)).containsExactly(feature);
+    }
+
+    @Test
+    void baselineSetsTheBitsThatTheLastReleaseExpects() {
+        assertThat(BitSet.valueOf(new long[] {Feature.encode(Set.of(Feature.BASELINE))}))
+                .hasToString("{9, 15, 19, 22, 24, 25}");
+        assertThat(Feature.decode(1 << 25)).containsExactly(Feature.BASELINE);
+        assertThat(Feature.decode(1 << 9 | 1 << 15 | 1 << 19 | 1 << 22 | 1 << 24))
+                .isEmpty();
     }
 
     @Test

@@ -48,7 +48,7 @@ public final class KeyedClaim {
     /** Behind shared NAT. The address of the line is the private one. */
     public KeyedClaim atHome(String network, String placeholder) {
         site = new Site(network, Optional.of(new Site.Nat(plain.nodeIp(), Ipv4.parse(placeholder))));
-        return features(Set.of(Feature.BEHIND_SHARED_NAT, Feature.KNOWS_SHARED_NAT, Feature.DETOURS));
+        return features(Set.of(Feature.BEHIND_SHARED_NAT, Feature.BASELINE, Feature.DETOURS));
     }
 
     public Advertisement signed() {

@@ -78,8 +78,7 @@ class LansTest {
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false,
-                new MemberTable.Observer() {});
+                name -> false);
         Advertisement standby = offers(B, "192.168.75.0/24");
         members.gossip(
                 new MembershipSnapshot(List.of(standby, offers(C, "192.168.75.0/24")), Set.of(), List.of(), true), 0);
@@ -95,8 +94,7 @@ class LansTest {
                 new MemberTable.Policy(Duration.ofSeconds(60), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false,
-                new MemberTable.Observer() {});
+                name -> false);
         Advertisement standby = offers(B, "192.168.75.0/24");
         Advertisement gateway = offers(C, "192.168.75.0/24");
         members.gossip(new MembershipSnapshot(List.of(standby, gateway), Set.of(), List.of(), true), 0);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which meshes a host behind shared NAT may join. */
 class NatHostsTest {
-    private static final Feature[] CURRENT = {Feature.KNOWS_SHARED_NAT, Feature.WIREGUARD, Feature.RELAYS};
+    private static final Feature[] RELAY = {Feature.WIREGUARD, Feature.RELAYS};
 
     private static Advertisement host(String nameAndAddress, Feature... features) {
         return KeyedClaim.of(nameAndAddress + " 10.42.1.0/24", NodeKeyPair.generate(new Random(1)))
@@ -21,22 +21,9 @@ class NatHostsTest {
                 .signed();
     }
 
-    private static String withReleased(Feature... features) {
-        return NatHosts.obstacle(List.of(host("a 192.0.2.1", CURRENT), host("b 192.0.2.2", features)));
-    }
-
-    @Test
-    void releasedMemberNeedsRequireAndRelays() {
-        assertThat(withReleased(Feature.ENCRYPT_REQUIRED, Feature.RELAYED)).isEmpty();
-        assertThat(withReleased(Feature.ENCRYPT, Feature.RELAYED)).contains("too old", ": b (");
-        assertThat(withReleased(Feature.ENCRYPT_REQUIRED)).contains("too old", ": b (");
-    }
-
     @Test
     void onePublicMemberMustRelay() {
-        assertThat(NatHosts.obstacle(List.of(
-                        host("a 172.16.0.1", CURRENT),
-                        host("b 192.0.2.2", Feature.KNOWS_SHARED_NAT, Feature.WIREGUARD))))
+        assertThat(NatHosts.obstacle(List.of(host("a 172.16.0.1", RELAY), host("b 192.0.2.2", Feature.WIREGUARD))))
                 .startsWith("no public member");
     }
 }

@@ -39,7 +39,7 @@ class MissingHostsTest {
             int number = word.charAt(0) - 'a' + 1;
             Advertisement peer = Claims.one(word.charAt(0) + " 192.0.2." + number
                     + (word.endsWith("-waiting") ? "" : " 10.42." + number + ".0/24"));
-            Set<Feature> features = Set.of(word.endsWith("-ephemeral") ? Feature.EPHEMERAL : Feature.REPORTS);
+            Set<Feature> features = Set.of(word.endsWith("-ephemeral") ? Feature.EPHEMERAL : Feature.BASELINE);
             known.add(new Advertisement(
                     peer.name(), peer.run(), peer.claim(), new Capabilities(features, Attachment.NONE)));
             if (word.endsWith("-silent")) {

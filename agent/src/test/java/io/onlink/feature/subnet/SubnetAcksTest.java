@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Attachment;
-import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claims;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.member.HostRegister;
@@ -24,15 +21,13 @@ import org.junit.jupiter.api.Test;
 /** These tests check when member a acknowledges the subnet that another host wants to take. */
 class SubnetAcksTest {
     private static final Advertisement SELF = Claims.one("a 172.16.0.1 10.42.0.0/24");
-    private static final Advertisement X = wants("x", "10.42.1.0/24", Feature.AWAITS_ACKNOWLEDGEMENTS);
+    private static final Advertisement X = wants("x", "10.42.1.0/24");
 
     private final SubnetAcks acks = new SubnetAcks();
 
-    private static Advertisement wants(String name, String subnet, Feature... features) {
-        Advertisement plain = Claims.one(name + " 172.16.0." + (int) name.charAt(0) + " @0")
+    private static Advertisement wants(String name, String subnet) {
+        return Claims.one(name + " 172.16.0." + (int) name.charAt(0) + " @0")
                 .reserving(new Reservations(Optional.of(Prefix.parse(subnet)), List.of()));
-        return new Advertisement(
-                plain.name(), plain.run(), plain.claim(), new Capabilities(Set.of(features), Attachment.NONE));
     }
 
     private List<Advertisement> due(Advertisement... peers) {
@@ -47,10 +42,8 @@ class SubnetAcksTest {
 
     @Test
     void rivalsGetNoneUntilOneHasMoved() {
-        assertThat(due(X, wants("y", "10.42.1.0/25", Feature.AWAITS_ACKNOWLEDGEMENTS)))
-                .isEmpty();
-        assertThat(due(X, wants("y", "10.42.2.0/25", Feature.AWAITS_ACKNOWLEDGEMENTS)))
-                .hasSize(2);
+        assertThat(due(X, wants("y", "10.42.1.0/25"))).isEmpty();
+        assertThat(due(X, wants("y", "10.42.2.0/25"))).hasSize(2);
     }
 
     /**
@@ -65,8 +58,7 @@ class SubnetAcksTest {
                 new MemberTable.Policy(Duration.ofMinutes(1), false, true, any -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                name -> false,
-                new MemberTable.Observer() {});
+                name -> false);
         SubnetAnswers answers = new SubnetAnswers(HostRegister.inMemory(), new NoGossip(), false, 0);
         assertThat(due(X)).containsExactly(X);
         members.gossip(new MembershipSnapshot(List.of(X), Set.of(), List.of(), true), 0);
@@ -81,14 +73,8 @@ class SubnetAcksTest {
     @Test
     void objectionWithholdsIt() {
         assertThat(due(X, Claims.one("b 172.16.0.2 10.42.1.0/24"))).isEmpty();
-        assertThat(due(wants("y", "10.42.0.0/24", Feature.AWAITS_ACKNOWLEDGEMENTS)))
-                .isEmpty();
+        assertThat(due(wants("y", "10.42.0.0/24"))).isEmpty();
         assertThat(acks.due(SELF, List.of(X), chooser -> true)).isEmpty();
-    }
-
-    @Test
-    void releasedAgentGetsNone() {
-        assertThat(due(wants("y", "10.42.2.0/24"))).isEmpty();
     }
 
     @Test

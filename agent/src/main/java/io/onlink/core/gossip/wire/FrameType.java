@@ -12,7 +12,7 @@ public enum FrameType {
 
     /** A message with which two agents agree on IPsec keys. The receiver must advertise {@code KEY_EXCHANGE}. */
     KEYS(8),
-    /** Asks for a page of the receiver's report, such as its status. The receiver must advertise {@code REPORTS}. */
+    /** Asks for a page of the receiver's report, such as its status. */
     REQUEST(9),
     /** Carries the page of this agent's report that another agent has asked for with a {@link #REQUEST}. */
     REPLY(10),
@@ -31,10 +31,7 @@ public enum FrameType {
      * must advertise {@code WIREGUARD}, {@code RELAYED} or {@code RELAYS}.
      */
     FALLBACK(16, 512),
-    /**
-     * Tells a newcomer that the sender does not object to its wanted subnet. The newcomer must advertise {@code
-     * AWAITS_ACKNOWLEDGEMENTS}.
-     */
+    /** Tells a newcomer that the sender does not object to its wanted subnet. */
     SUBNET_ACK(17, 17),
     /**
      * An empty frame that tells a peer: "My path probes to you get no replies." The peer then probes the path at once.

@@ -2,7 +2,6 @@ package io.onlink.core.mesh.member;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +10,8 @@ import java.time.Instant;
  * A dead host stopped answering without announcing a leave, so this host removed the routes to it. Only monitoring uses
  * this record.
  *
- * @param httpPort the port at which the dead host served metrics; 0 if it served none, and -1 if that is unknown
+ * @param httpPort the port at which the dead host served metrics; 0 if it served none. A stored record may have
+ *     -1 for an unknown port
  * @param since when the host was declared dead, by the wall clock, which is the only clock that survives a restart
  */
 public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) {
@@ -19,9 +19,8 @@ public record DeadHost(NodeName name, Ipv4 nodeIp, int httpPort, Instant since) 
     public static final Duration LISTED = Duration.ofHours(1);
 
     static DeadHost of(Advertisement advert, Instant since) {
-        boolean tellsPort = advert.features().contains(Feature.REPORTS);
-        int httpPort = tellsPort ? advert.attachment().httpPort() : -1;
-        return new DeadHost(advert.name(), advert.address().reachedAt(), httpPort, since);
+        return new DeadHost(
+                advert.name(), advert.address().reachedAt(), advert.attachment().httpPort(), since);
     }
 
     /** Reads a line of the state file {@code dead}; throws {@link IllegalArgumentException} if it is damaged. */

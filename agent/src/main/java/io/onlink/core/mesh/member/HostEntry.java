@@ -1,20 +1,13 @@
 package io.onlink.core.mesh.member;
 
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
-import java.util.Set;
 
 /**
  * An entry is an immutable copy of what the {@link HostRegister} knows about one host, for other threads.
  *
  * @param boot the boot id of the host's last run; 0 if the host is gone or former
- * @param features the protocol features that the host's agent advertises; empty if they are unknown
  */
-public record HostEntry(KnownNode node, State state, long boot, Set<Feature> features) {
-    /** Creates an entry with no advertised features. {@code boot} is the host's boot id, or 0 if the host is lost. */
-    public HostEntry(KnownNode node, State state, long boot) {
-        this(node, state, boot, Set.of());
-    }
+public record HostEntry(KnownNode node, State state, long boot) {
 
     public enum State {
         ALIVE,

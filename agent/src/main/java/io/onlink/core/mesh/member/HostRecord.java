@@ -71,6 +71,6 @@ final class HostRecord {
         }
         HostEntry.State running =
                 advert.reservations().wanted().isPresent() ? HostEntry.State.CHOOSING : HostEntry.State.ALIVE;
-        return new HostEntry(node, heard ? running : HostEntry.State.SILENT, advert.boot(), advert.features());
+        return new HostEntry(node, heard ? running : HostEntry.State.SILENT, advert.boot());
     }
 }

@@ -91,22 +91,6 @@ public final class MemberTable {
         }
     }
 
-    /**
-     * Tells the code that answers newcomers at once when a peer advertises no subnet or loses its routes. A pass could
-     * miss such an event, because it sees only the latest state.
-     */
-    public interface Observer {
-        /**
-         * Is called when gossip hears a peer that has no subnet in its advertisement {@code now}.
-         *
-         * @param before the peer's previous advertisement; the same as {@code now} if this host did not route to it
-         */
-        default void claimsNothing(Advertisement before, Advertisement now) {}
-
-        /** Is called when this host stops routing to the named peer. */
-        default void lost(NodeName name) {}
-    }
-
     /** A change says that a peer has entered another state, or that a silent peer keeps its routes for a new reason. */
     public record Change(NodeName name, PeerState from, PeerState to, PeerState.Reason reason) {}
 
@@ -115,7 +99,7 @@ public final class MemberTable {
     private final KeyExpiry keyExpiry;
     private final Evidence evidence;
     private final HeardRuns runs;
-    private final Observer observer;
+
     private final HostRegister register;
 
     /**
@@ -144,9 +128,8 @@ public final class MemberTable {
      */
     private boolean alone;
 
-    public MemberTable(Policy policy, KeyProofs proofs, HostRegister register, Evidence evidence, Observer observer) {
+    public MemberTable(Policy policy, KeyProofs proofs, HostRegister register, Evidence evidence) {
         this.register = register;
-        this.observer = observer;
         this.evidence = evidence;
         this.proofs = proofs;
         this.keyExpiry = new KeyExpiry(proofs, this::hearsPeerWithKey, this::keepsRoutesAlone);
@@ -245,7 +228,6 @@ public final class MemberTable {
             register.routed(advert, true);
         }
         if (advert.subnets().isEmpty()) {
-            observer.claimsNothing(before, advert);
             reserveSubnets(advert.name());
         }
     }
@@ -262,7 +244,6 @@ public final class MemberTable {
     /** Stops routing to a peer. The peer must be one that this host routes to now. */
     private void endRoutes(PeerRecord peer, Cause cause, long now) {
         runs.forget(peer.advert);
-        observer.lost(peer.name());
         left += cause == Cause.LEFT || cause == Cause.DELETED || cause == Cause.REMOVED ? 1 : 0;
         boolean expected = register.lost(peer.name(), cause);
         reserveSubnets(peer.name());

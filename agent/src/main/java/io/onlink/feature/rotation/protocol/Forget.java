@@ -133,7 +133,7 @@ final class Forget {
                 .toList();
         Signed order = order(parts, List.of(run));
         List<HostEntry> reachable =
-                all.stream().filter(host -> obstacle(host).isEmpty()).toList();
+                all.stream().filter(host -> Hosts.obstacle(host).isEmpty()).toList();
         parts.orders().announce(reachable, order, receipts -> report(run, all, receipts));
     }
 
@@ -142,14 +142,10 @@ final class Forget {
                 .sign(Order.newBuilder().setStep(Order.Step.FORGET).setForgettings(OrderCodec.lines(runs)));
     }
 
-    private Optional<String> obstacle(HostEntry host) {
-        return parts.hosts().cannotForget(host.name()) ? Optional.of(Hosts.TOO_OLD) : Hosts.obstacle(host);
-    }
-
     private void report(Forgetting run, List<HostEntry> all, Map<NodeName, Receipt> receipts) {
         NavigableMap<NodeName, String> missed = new TreeMap<>();
         for (HostEntry host : all) {
-            Optional<String> obstacle = obstacle(host);
+            Optional<String> obstacle = Hosts.obstacle(host);
             Optional<String> reason = obstacle.isPresent() ? obstacle : Planning.refusal(receipts, host);
             reason.ifPresent(text -> missed.put(host.name(), text));
         }
@@ -163,7 +159,7 @@ final class Forget {
                 + all.size() + " hosts. A forgotten host can return until the mesh key is changed."
                 + "\nAn alert for a host without routes ends within about a minute.");
         if (!missed.isEmpty()) {
-            out.say("These members are told when they return, or after their upgrade:\n" + Planning.list(missed));
+            out.say("These members are told when they return:\n" + Planning.list(missed));
         }
         out.end();
     }

@@ -1,7 +1,6 @@
 package io.onlink.feature.rotation.protocol;
 
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.FormerHost;
@@ -50,20 +49,6 @@ public final class Hosts {
                 .filter(host -> host.node().name().equals(name))
                 .map(host -> new HostEntry(host.node(), HostEntry.State.SILENT, 0))
                 .findFirst();
-    }
-
-    /** Returns whether the peer runs a version that is too old for {@code onlink forget}. */
-    boolean cannotForget(NodeName name) {
-        return find(name)
-                .filter(host -> !host.isGone() && !host.features().contains(Feature.FORGETS))
-                .isPresent();
-    }
-
-    /** Returns whether the peer's version passes removals and forgotten hosts on to other hosts. */
-    boolean passesNews(NodeName name) {
-        return find(name)
-                .filter(host -> !host.isGone() && host.features().contains(Feature.PASSES_NEWS))
-                .isPresent();
     }
 
     /** Returns the member of the mesh that has this name, even if that member is unreachable. */

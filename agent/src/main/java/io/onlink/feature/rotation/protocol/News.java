@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * about a quarter of the cases.
  */
 final class News {
-    /** The followers end with this many hosts that pass news on. Older agents between them are followers too. */
+    /** The followers end with this many hosts that pass news on. Removed hosts between them are followers too. */
     private static final int FOLLOWERS = 3;
 
     /** News also goes to this many random hosts. */
@@ -69,8 +69,7 @@ final class News {
             tell(receivers, () -> Coordinator.removals(parts, removals));
         }
         if (!runs.isEmpty()) {
-            receivers.removeIf(host ->
-                    host.state() == HostEntry.State.REMOVED || parts.hosts().cannotForget(host.name()));
+            receivers.removeIf(host -> host.state() == HostEntry.State.REMOVED);
             tell(receivers, () -> Forget.order(parts, runs));
         }
     }
@@ -103,9 +102,8 @@ final class News {
         int passers = 0;
         for (HostEntry host : ring) {
             followers.add(host);
-            if (host.state() == HostEntry.State.ALIVE
-                    && parts.hosts().passesNews(host.name())
-                    && ++passers == FOLLOWERS) {
+            if (host.state() == HostEntry.State.ALIVE && ++passers == FOLLOWERS) {
+
                 break;
             }
         }

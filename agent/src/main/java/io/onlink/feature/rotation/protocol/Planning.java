@@ -83,7 +83,7 @@ final class Planning {
                             .map(any -> NO_SETTING));
             reason.ifPresentOrElse(text -> obstacles.put(host.name(), text), () -> recipients.add(host));
         }
-        // Other members may still have their routes, or may be too old to forget them.
+        // Other members may still have their routes.
         Set<NodeName> lost = parts.hosts().lostWithKey().stream()
                 .map(host -> host.node().name())
                 .collect(Collectors.toSet());
@@ -125,15 +125,7 @@ final class Planning {
                 .filter(name -> parts.hosts().find(name).map(HostEntry::isGone).orElse(true))
                 .toList();
         String forget = " If hosts are gone for good, run '" + Problem.forget(gone) + "'.";
-        List<NodeName> older = recipients.stream()
-                .map(HostEntry::name)
-                .filter(parts.hosts()::cannotForget)
-                .toList();
-        if (gone.stream().anyMatch(name -> parts.hosts().find(name).isEmpty()) && !older.isEmpty()) {
-            out.fail(
-                    text + forget + "\nThe version on " + Problem.some(older)
-                            + " remembers every host that has died, also a short-lived or forgotten one. Such hosts may need --force.");
-        } else if (!gone.isEmpty()) {
+        if (!gone.isEmpty()) {
             out.failForGoneHosts(text + forget);
         } else {
             out.fail(text);

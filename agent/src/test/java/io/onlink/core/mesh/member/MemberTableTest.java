@@ -43,8 +43,7 @@ class MemberTableTest {
                 new MemberTable.Policy(HOLD, holdLimitsTunnel, keepWhenIsolated, claim -> true),
                 KeyProofs.none(),
                 register,
-                name -> false,
-                answers);
+                name -> false);
     }
 
     private static long at(double seconds) {
@@ -97,8 +96,7 @@ class MemberTableTest {
                 new MemberTable.Policy(HOLD, false, true, claim -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                B.name()::equals,
-                new MemberTable.Observer() {});
+                B.name()::equals);
         gossip(0, B, C, D);
         gossip(10, C, D);
         ask(10, NO_ANSWER);
@@ -127,8 +125,7 @@ class MemberTableTest {
                 new MemberTable.Policy(HOLD, false, true, claim -> true),
                 KeyProofs.none(),
                 HostRegister.inMemory(),
-                B.name()::equals,
-                new MemberTable.Observer() {});
+                B.name()::equals);
         gossip(0, B.attached(lan), C, D);
         gossip(10, C, D);
         ask(10, Reachability.LATE);

@@ -38,8 +38,7 @@ class NodeKeyCheckTest {
             new MemberTable.Policy(Duration.ofMinutes(5), false, true, claim -> true),
             KeyProofs.none(),
             HostRegister.inMemory(),
-            name -> false,
-            new MemberTable.Observer() {});
+            name -> false);
     private final Exclusions exclusions = Exclusions.none();
     private final List<Advertisement> asked = new ArrayList<>();
     private final List<Advertisement> confirmed = new ArrayList<>();
@@ -109,7 +108,7 @@ class NodeKeyCheckTest {
         members.restore(List.of(b), Duration.ofHours(1), now);
         Advertisement complete = KeyedClaim.of(B, keyOfB)
                 .run(50, 5)
-                .features(Set.of(Feature.FORGETS))
+                .features(Set.of(Feature.BASELINE))
                 .signed();
 
         assertThat(hear(complete)).containsExactly(complete);

@@ -51,11 +51,8 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     Keyring file;
     boolean acceptsKeys = true;
     final MemoryFiles disk = new MemoryFiles();
-    Set<Feature> features = Set.of(Feature.FORGETS, Feature.PASSES_NEWS);
+    Set<Feature> features = Set.of();
     boolean running;
-
-    /** A host with this flag stores removals and forgotten hosts, but tells no other host of them. */
-    boolean silentAboutNews;
 
     /** This number identifies the host's side of a network partition. Only hosts on the same side reach each other. */
     int side;
@@ -180,7 +177,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
 
     /** Does what the agent does after each update of its routes. */
     void spread() {
-        if (running && !silentAboutNews) {
+        if (running) {
             coordinator.spread(alive);
         }
     }

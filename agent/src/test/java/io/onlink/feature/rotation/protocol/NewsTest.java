@@ -2,7 +2,6 @@ package io.onlink.feature.rotation.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.grant.Grants;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KnownNode;
@@ -10,7 +9,6 @@ import io.onlink.core.mesh.member.Removal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -143,23 +141,6 @@ class NewsTest {
         assertAllKnowTheRemoval();
         assertThat(running())
                 .allMatch(host -> host.equals(successor) || host.register().expects(successor.name));
-        assertSilence();
-    }
-
-    @Test
-    void olderAgentsThatPassNothingOnAreAllTold() {
-        split(1, 40);
-        for (ModelHost host : running().subList(1, 36)) {
-            host.features = Set.of(Feature.FORGETS);
-            host.silentAboutNews = true;
-            host.start();
-        }
-        mesh.run(Duration.ofSeconds(5));
-        removeDeadHost();
-
-        heal();
-
-        assertAllKnowTheRemoval();
         assertSilence();
     }
 

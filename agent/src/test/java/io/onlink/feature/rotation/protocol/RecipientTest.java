@@ -237,8 +237,7 @@ public class RecipientTest {
                         new MemberTable.Policy(Duration.ZERO, false, true, claim -> true),
                         KeyProofs.none(),
                         HostRegister.inMemory(),
-                        name -> false,
-                        new MemberTable.Observer() {}),
+                        name -> false),
                 ClaimPolicies.of(List.of(), 8, Optional.empty()),
                 b.hosts().exclusions,
                 (claim, known) -> {});

@@ -63,7 +63,7 @@ class TurnoverTest {
 
     @Test
     void rotationListsALostEphemeralHostOnce() {
-        start('d', Feature.FORGETS, Feature.EPHEMERAL);
+        start('d', Feature.EPHEMERAL);
         stop('d');
         assertThat(gone('a')).isEmpty();
         assertThat(rotate('a')).contains("lost recently, and do not get the new key:\n  d: ", "on 3 hosts.");
@@ -72,18 +72,18 @@ class TurnoverTest {
 
     @Test
     void observerThatWasDownForgetsAnEphemeralHost() {
-        start('d', Feature.FORGETS, Feature.EPHEMERAL);
+        start('d', Feature.EPHEMERAL);
         stop('a');
         stop('d');
-        start('a', Feature.FORGETS);
+        start('a');
         assertThat(rotate('a')).contains("on 3 hosts.");
     }
 
     @Test
     void stolenEphemeralHostCanBeRemovedLater() {
-        start('d', Feature.FORGETS, Feature.EPHEMERAL);
+        start('d', Feature.EPHEMERAL);
         stop('d');
-        start('a', Feature.FORGETS);
+        start('a');
         assertThat(run('a', host -> host.remove(host('d'), Coordinator.Then.ROTATE)))
                 .contains("Removed d on 3 of 3", "revoke that key first", "on 3 hosts.");
         assertThat(host('b').hasRemoved(host('d'))).isTrue();
@@ -100,7 +100,7 @@ class TurnoverTest {
     @Test
     void removalThatCannotChangeTheKeyFails() {
         host('a').acceptsKeys = false;
-        start('a', Feature.FORGETS);
+        start('a');
         run('a', host -> host.remove(host('d'), Coordinator.Then.ROTATE));
         assertThat(host('a').jobs.get(1).from(0).lines())
                 .anyMatch(line -> line.startsWith(Transcript.ERROR + "d still has the mesh key"));
@@ -108,10 +108,10 @@ class TurnoverTest {
 
     @Test
     void hostThatBecomesLastingIsMissed() {
-        start('d', Feature.FORGETS, Feature.EPHEMERAL);
-        start('d', Feature.FORGETS);
+        start('d', Feature.EPHEMERAL);
+        start('d');
         stop('d');
-        start('a', Feature.FORGETS);
+        start('a');
         assertThat(rotate('a')).contains("  d: it is silent", "run 'onlink forget d'");
     }
 
@@ -143,9 +143,9 @@ class TurnoverTest {
         assertThat(run('a', ModelHost::forget))
                 .startsWith(
                         "These hosts are gone:\n  c: it was at 172.16.0.3\n  d: it was at 172.16.0.4\nForgot 2 hosts on 2 of 2 hosts.");
-        start('a', Feature.FORGETS);
-        start('b', Feature.FORGETS);
-        start('c', Feature.FORGETS);
+        start('a');
+        start('b');
+        start('c');
         assertThat(gone('c')).isEmpty();
         assertThat(host('b').hosts().exclusions.removals()).isEmpty();
         assertThat(rotate('c')).contains("on 3 hosts.");
@@ -172,10 +172,10 @@ class TurnoverTest {
     void secondDeathIsNotForgottenByOldOrders() {
         stop('d');
         run('a', ModelHost::forget);
-        start('d', Feature.FORGETS);
+        start('d');
         stop('d');
         List.copyOf(mesh.wire).forEach(host('b')::handle);
-        start('b', Feature.FORGETS);
+        start('b');
         assertThat(gone('b')).containsExactly("d");
     }
 
@@ -241,19 +241,6 @@ class TurnoverTest {
         stop('d');
         stop('a');
         assertThat(gone('b')).as("a was heard after the order").containsExactly("a");
-    }
-
-    @Test
-    void olderMemberGetsNoOrderAndIsNamed() {
-        start('c');
-        stop('d');
-        mesh.join(mesh.firstKey);
-        mesh.run(Duration.ofSeconds(5));
-        assertThat(run('a', ModelHost::forget)).contains("on 3 of 4 hosts", "  c: its version is too old");
-        start('c');
-        assertThat(gone('c')).containsExactly("d");
-        assertThat(rotate('e')).contains("The version on c remembers every host", "need --force");
-        assertThat(rotate('a')).contains("on 4 hosts.");
     }
 
     @Test
