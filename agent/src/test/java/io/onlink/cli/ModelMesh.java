@@ -20,9 +20,9 @@ import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
+import io.onlink.core.status.JobLines;
 import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.feature.grants.command.GrantSession;
-import io.onlink.feature.rotation.protocol.Transcript;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -238,15 +238,15 @@ final class ModelMesh implements AutoCloseable {
                 remove(Removal.parse(request.substring("revoke/".length()).replace('/', ' ')));
             case "describe" -> {
                 return find(words[1])
-                        .map(node -> Transcript.STATEMENT + Removal.statement(node))
-                        .orElse(Transcript.ERROR + "this host knows no such host");
+                        .map(node -> JobLines.STATEMENT + Removal.statement(node))
+                        .orElse(JobLines.ERROR + "this host knows no such host");
             }
             case "remove" -> {
                 remove(new Removal(find(words[1]).orElseThrow(), words[3]));
-                return words[2].equals("keep") ? "" : Transcript.STATEMENT + "rotate 1";
+                return words[2].equals("keep") ? "" : JobLines.STATEMENT + "rotate 1";
             }
             case "plan" -> {
-                return Transcript.STATEMENT + "rotate 1";
+                return JobLines.STATEMENT + "rotate 1";
             }
             case "rotate" -> rotate();
             default -> throw new IllegalArgumentException(request);

@@ -10,6 +10,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.boot.EarlyWorkloads;
+import io.onlink.feature.services.command.containers.ContainersDaemon;
 import io.onlink.feature.workload.nft.NatScope;
 import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.model.ContainerBridges;
@@ -213,8 +214,8 @@ class WorkloadEdgeTest {
                     """);
             // The table of the last release has no chain for containers.
             run("nft add table inet onlink-sources");
-            EarlyWorkloads.followBridges();
-            EarlyWorkloads.followBridges();
+            ContainersDaemon.trustBridges();
+            ContainersDaemon.trustBridges();
             assertThat(run("nft list chain inet onlink-dns containers"))
                     .containsOnlyOnce("br-e123456789ab")
                     .contains("shop", "podman2")

@@ -35,7 +35,6 @@ import io.onlink.feature.hostcheck.command.HostFirewall;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.command.ResolverService;
 import io.onlink.feature.names.command.RootFiles;
-import io.onlink.feature.workload.command.Containers;
 import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.linux.NamespaceLock;
@@ -187,7 +186,7 @@ public final class HostCommands {
             // The following host-wide files belong to the agent of the systemd service. They must stay when 'onlink
             // cleanup' runs for a second agent, which has its control socket in another directory.
             if (agent.isDefault()) {
-                Containers.needResolver().forEach(reason -> System.err.println("onlink: warning: " + reason));
+                ResolverService.dependents().forEach(reason -> System.err.println("onlink: warning: " + reason));
                 ResolverService.remove();
                 HostFiles.delete(Path.of("/run/onlink-subnet.env"));
                 RootFiles.writeHosts(List.of());

@@ -23,6 +23,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.feature.access.BootScript;
 import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.feature.grants.command.token.Tokens;
+import io.onlink.feature.names.command.ResolverService;
 import io.onlink.feature.workload.command.Containers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +62,7 @@ public final class ResetCommand {
                 .toList();
         boolean isDefault = settings.file().equals(ConfigReader.DEFAULT_FILE);
         List<String> obstacles = isDefault
-                ? Stream.concat(Containers.needNetwork().stream(), Containers.needResolver().stream())
+                ? Stream.concat(Containers.needNetwork().stream(), ResolverService.dependents().stream())
                         .toList()
                 : List.of();
         if (!obstacles.isEmpty()) {

@@ -35,7 +35,6 @@ import io.onlink.feature.hostcheck.command.Openings;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.names.command.ResolverService;
 import io.onlink.feature.workload.Network;
-import io.onlink.feature.workload.command.Containers;
 import io.onlink.feature.workload.command.NetworkCommand;
 import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.host.preflight.ConfigFileCheck;
@@ -374,7 +373,7 @@ public final class SetCommand {
         List<Risk> found = new ArrayList<>(risks.certain(Risks.Mesh.read(before)));
         LockOut.risks(before, after).stream().map(Risk.Kind.ACCESS::of).forEach(found::add);
         if (before.dns() && !after.dns()) {
-            Containers.needResolver().stream().map(Risk.Kind.WORKLOADS::of).forEach(found::add);
+            ResolverService.dependents().stream().map(Risk.Kind.WORKLOADS::of).forEach(found::add);
         }
         if (before.dhcp()
                 && !after.dhcp()

@@ -27,7 +27,6 @@ import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
-import io.onlink.linux.nft.ContainerChain;
 import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.file.Files;
@@ -182,21 +181,6 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                     && !Family.IPV6.among(network.pools()).isEmpty()) {
                 EarlyBridge.apply(kernel, new Change.EnableIpv6Forwarding(network.bridge()));
             }
-        } catch (KernelException e) {
-            throw ExitException.of(e.errno(), e.text());
-        }
-    }
-
-    /**
-     * Makes Onlink's nftables rules trust the present bridges of containers. A running agent does so itself.
-     *
-     * @throws ExitException if the kernel refuses the change
-     */
-    public static void followBridges() throws ExitException {
-        try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
-            Dump dump = kernel.dump();
-            ContainerChain.add(BridgePort.containerBridges(dump.links(), "", dump.gateways())
-                    .names());
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }

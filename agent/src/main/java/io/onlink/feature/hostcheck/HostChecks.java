@@ -12,6 +12,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
+import io.onlink.feature.path.probe.Forwarding;
 import io.onlink.linux.ChangeWatch;
 import io.onlink.linux.model.KernelException;
 import io.onlink.observe.history.History;

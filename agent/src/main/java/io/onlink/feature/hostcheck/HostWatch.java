@@ -19,6 +19,7 @@ import io.onlink.feature.hostcheck.firewall.Firewall;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic.Device;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic.Remote;
+import io.onlink.feature.path.probe.Forwarding;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;

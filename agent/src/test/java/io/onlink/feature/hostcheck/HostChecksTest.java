@@ -24,6 +24,7 @@ import io.onlink.core.route.plan.SharedIpip;
 import io.onlink.core.route.plan.Way;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.path.probe.Forwarding;
 import io.onlink.linux.model.Table;
 import io.onlink.linux.model.Via;
 import io.onlink.observe.metrics.Scrapes;

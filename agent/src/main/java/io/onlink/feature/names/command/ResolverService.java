@@ -12,6 +12,7 @@ import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.names.ResolverHost;
 import io.onlink.feature.names.ServicesFile;
 import io.onlink.feature.workload.Network;
+import io.onlink.feature.workload.command.Containers;
 import io.onlink.feature.workload.command.PodmanNetwork;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.nft.OwnedTable;
@@ -192,5 +193,10 @@ public final class ResolverService {
                 HostFiles.deleteTree(files);
             }
         }
+    }
+
+    /** Returns messages about the containers that would lose their name server if this host stopped running one. */
+    public static List<String> dependents() throws ExitException {
+        return ResolverFiles.exist() ? Containers.needResolver() : List.of();
     }
 }

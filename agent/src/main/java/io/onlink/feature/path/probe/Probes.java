@@ -10,7 +10,6 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.PathStatus;
-import io.onlink.feature.hostcheck.Forwarding;
 import io.onlink.linux.model.Device;
 import java.util.ArrayList;
 import java.util.HashMap;

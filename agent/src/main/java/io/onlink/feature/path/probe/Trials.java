@@ -10,7 +10,6 @@ import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.route.plan.TrialSource;
 import io.onlink.core.route.plan.Way;
-import io.onlink.feature.hostcheck.Forwarding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

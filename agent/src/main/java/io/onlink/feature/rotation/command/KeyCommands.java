@@ -11,11 +11,13 @@ import io.onlink.command.call.Options;
 import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentLookup;
+import io.onlink.command.client.KeyJob;
 import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostKeys;
 import io.onlink.command.system.HostSettings;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.status.JobLines;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.grants.AuthorityKey;
 import io.onlink.feature.grants.command.AuthorityDirectory;
@@ -23,8 +25,6 @@ import io.onlink.feature.grants.command.GrantSession;
 import io.onlink.feature.grants.command.Granting;
 import io.onlink.feature.grants.command.Holder;
 import io.onlink.feature.grants.command.token.Tokens;
-import io.onlink.feature.rotation.command.job.KeyJob;
-import io.onlink.feature.rotation.protocol.Transcript;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
@@ -226,7 +226,7 @@ public final class KeyCommands {
     /** Runs a job that plans a rotation. If gone hosts block it, the user at a terminal may forget them and go on. */
     private KeyJob.Result plan(KeyJob request) throws ExitException {
         KeyJob.Result job = attempt(request);
-        if (job.statement().equals(Optional.of(Transcript.HOSTS_ARE_GONE))
+        if (job.statement().equals(Optional.of(JobLines.HOSTS_ARE_GONE))
                 && call.streams().terminal()
                 && !call.has(Options.YES)) {
             KeyJob.Result listed = run(KeyJob.planForgetting(List.of(), signs()));

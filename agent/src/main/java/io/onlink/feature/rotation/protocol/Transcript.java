@@ -1,21 +1,13 @@
 package io.onlink.feature.rotation.protocol;
 
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.status.JobLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** The output of a command, which its process fetches while the agent works. Any thread. */
 public final class Transcript {
-    /** The first character of a line: for the standard output, the error that ends the command, or a statement for the authority. */
-    public static final char OUTPUT = 'o';
-
-    public static final char ERROR = 'e';
-    public static final char STATEMENT = 's';
-
-    /** The statement of a job that has failed, if {@code onlink forget} may help. */
-    public static final String HOSTS_ARE_GONE = "gone";
-
     private final List<String> lines = new ArrayList<>();
     private boolean ended;
     private Optional<RotationPlan> plan = Optional.empty();
@@ -29,17 +21,17 @@ public final class Transcript {
     }
 
     synchronized void say(String text) {
-        add(OUTPUT, text);
+        add(JobLines.OUTPUT, text);
     }
 
     synchronized void fail(String text) {
-        add(ERROR, text);
+        add(JobLines.ERROR, text);
         end();
     }
 
     synchronized void failForGoneHosts(String text) {
-        add(ERROR, text);
-        propose(HOSTS_ARE_GONE);
+        add(JobLines.ERROR, text);
+        propose(JobLines.HOSTS_ARE_GONE);
     }
 
     /** Ends with the hosts to forget, which wait for the operator. */
@@ -59,7 +51,7 @@ public final class Transcript {
     }
 
     synchronized void propose(String statement) {
-        add(STATEMENT, statement);
+        add(JobLines.STATEMENT, statement);
         end();
     }
 

@@ -6,7 +6,6 @@ import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.Programs;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
-import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.rtnetlink.ProcFiles;
@@ -71,14 +70,12 @@ public final class Containers {
     /** Returns messages about the containers that need Onlink's name server. Podman's count only if they name it. */
     public static List<String> needResolver() throws ExitException {
         List<String> reasons = new ArrayList<>();
-        if (ResolverFiles.exist()) {
-            named(Running::usesResolver)
-                    .forEach(names -> reasons.add("these containers would lose their name server: " + names
-                            + "; create them again without " + Network.RESOLVER));
-            if (Files.exists(DOCKER_SETTINGS) && hasResolver(HostFiles.read(DOCKER_SETTINGS), "dns")) {
-                reasons.add("Docker's containers would lose their name server; delete " + Network.RESOLVER + " from "
-                        + DOCKER_SETTINGS + ", and restart Docker and its containers");
-            }
+        named(Running::usesResolver)
+                .forEach(names -> reasons.add("these containers would lose their name server: " + names
+                        + "; create them again without " + Network.RESOLVER));
+        if (Files.exists(DOCKER_SETTINGS) && hasResolver(HostFiles.read(DOCKER_SETTINGS), "dns")) {
+            reasons.add("Docker's containers would lose their name server; delete " + Network.RESOLVER + " from "
+                    + DOCKER_SETTINGS + ", and restart Docker and its containers");
         }
         return reasons;
     }

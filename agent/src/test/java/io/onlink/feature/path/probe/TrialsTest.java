@@ -8,7 +8,6 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.LivenessTiming;
 import io.onlink.core.route.plan.Trial;
-import io.onlink.feature.hostcheck.Forwarding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -24,6 +24,7 @@ import io.onlink.core.mesh.member.MemoryFiles;
 import io.onlink.core.mesh.member.Registers;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.StoredKeys;
+import io.onlink.core.status.JobLines;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -247,7 +248,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
 
     private static Optional<String> statement(Transcript job) {
         return job.from(0).lines().stream()
-                .filter(line -> line.charAt(0) == Transcript.STATEMENT)
+                .filter(line -> line.charAt(0) == JobLines.STATEMENT)
                 .map(line -> line.substring(1))
                 .findFirst();
     }
@@ -256,7 +257,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
     String printed() {
         return jobs.stream()
                 .flatMap(job -> job.from(0).lines().stream())
-                .filter(line -> line.charAt(0) != Transcript.STATEMENT)
+                .filter(line -> line.charAt(0) != JobLines.STATEMENT)
                 .map(line -> line.substring(1) + "\n")
                 .collect(Collectors.joining());
     }

@@ -10,6 +10,7 @@ import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.Registers;
+import io.onlink.core.status.JobLines;
 import io.onlink.proto.v1.Order;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -103,7 +104,7 @@ class TurnoverTest {
         start('a');
         run('a', host -> host.remove(host('d'), Coordinator.Then.ROTATE));
         assertThat(host('a').jobs.get(1).from(0).lines())
-                .anyMatch(line -> line.startsWith(Transcript.ERROR + "d still has the mesh key"));
+                .anyMatch(line -> line.startsWith(JobLines.ERROR + "d still has the mesh key"));
     }
 
     @Test

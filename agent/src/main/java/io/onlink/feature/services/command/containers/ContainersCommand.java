@@ -6,7 +6,6 @@ import io.onlink.base.error.ExitException;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Option;
-import io.onlink.feature.boot.EarlyWorkloads;
 import java.util.List;
 import java.util.Map;
 
@@ -28,7 +27,7 @@ public final class ContainersCommand {
         if (call.has(FOLLOW)) {
             return ContainersDaemon.run();
         }
-        EarlyWorkloads.followBridges();
+        ContainersDaemon.trustBridges();
         return 0;
     }
 }

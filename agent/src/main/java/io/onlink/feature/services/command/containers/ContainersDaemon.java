@@ -8,12 +8,16 @@ import io.onlink.base.error.NoAnswerException;
 import io.onlink.base.thread.Job;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.system.HostFiles;
-import io.onlink.feature.boot.EarlyWorkloads;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.names.command.ResolverService;
 import io.onlink.feature.names.command.RootFiles;
 import io.onlink.feature.services.command.ServicesClient;
 import io.onlink.feature.workload.RootRequest;
+import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.KernelException;
+import io.onlink.linux.nft.ContainerChain;
+import io.onlink.linux.rtnetlink.BridgePort;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
@@ -183,10 +187,25 @@ public final class ContainersDaemon {
             // A running agent holds this abstract Unix socket once its settings are valid.
             if (!Files.readString(Path.of("/proc/net/unix"), StandardCharsets.ISO_8859_1)
                     .contains(" @onlink-114\n")) {
-                EarlyWorkloads.followBridges();
+                trustBridges();
             }
         } catch (IOException | ExitException e) {
             System.err.println("onlink: cannot let new networks of containers pass the filters: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Makes Onlink's nftables rules trust the present bridges of containers. A running agent does so itself.
+     *
+     * @throws ExitException if the kernel refuses the change
+     */
+    public static void trustBridges() throws ExitException {
+        try (LinuxKernel kernel = LinuxKernel.open(Setting.TUNNEL.defaultText())) {
+            Dump dump = kernel.dump();
+            ContainerChain.add(BridgePort.containerBridges(dump.links(), "", dump.gateways())
+                    .names());
+        } catch (KernelException e) {
+            throw ExitException.of(e.errno(), e.text());
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.onlink.feature.hostcheck;
+package io.onlink.feature.path.probe;
 
 import io.onlink.base.inet.Family;
 import java.util.Map;

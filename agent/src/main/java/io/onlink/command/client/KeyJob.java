@@ -1,12 +1,10 @@
-package io.onlink.feature.rotation.command.job;
+package io.onlink.command.client;
 
 import io.onlink.base.error.ExitException;
-import io.onlink.command.client.AgentClient;
-import io.onlink.command.client.Answers;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
-import io.onlink.feature.rotation.protocol.Transcript;
+import io.onlink.core.status.JobLines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +25,7 @@ import java.util.stream.Stream;
  *     another order than the user has given
  */
 public record KeyJob(String words, String statement) {
-    private static final String ROTATION = "rotate .+|" + Transcript.HOSTS_ARE_GONE;
+    private static final String ROTATION = "rotate .+|" + JobLines.HOSTS_ARE_GONE;
 
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -113,9 +111,9 @@ public record KeyJob(String words, String statement) {
     News news(String page, boolean ended) {
         return new News(
                 (int) page.lines().count(),
-                lines(page, Transcript.OUTPUT).toList(),
-                lines(page, Transcript.ERROR).toList(),
-                lines(page, Transcript.STATEMENT).findFirst().map(text -> Answers.checked(text, statement)),
+                lines(page, JobLines.OUTPUT).toList(),
+                lines(page, JobLines.ERROR).toList(),
+                lines(page, JobLines.STATEMENT).findFirst().map(text -> Answers.checked(text, statement)),
                 ended);
     }
 

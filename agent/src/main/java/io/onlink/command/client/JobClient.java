@@ -1,11 +1,10 @@
-package io.onlink.feature.rotation.command.job;
+package io.onlink.command.client;
 
 import io.onlink.base.error.ExitException;
-import io.onlink.command.client.AgentClient;
 import java.util.UUID;
 
 /** Starts {@link KeyJob}s in the agent, and checks their output as {@link AgentClient} requires. */
-public record JobClient(AgentClient agent) {
+record JobClient(AgentClient agent) {
     /** Starts a job, and returns its identifier. */
     UUID start(KeyJob job) throws ExitException {
         return agent.job("POST", "/v1/keys/" + job.words(), (page, ended) -> UUID.fromString(page.strip()));
