@@ -31,19 +31,6 @@ before_install() {
 # An upgrade changes nothing on the network: the agent runs until the new version is unpacked.
 before_upgrade() { remove_class_archive; }
 
-# Packages up to 0.6.0 have files that hide tunl0 and mybr0 from the network managers, and the upgrade removes these
-# files. A host of a mesh keeps copies, because old files of the user would otherwise get the links back.
-keep_links_hidden() (
-    cd "${DPKG_ROOT:-}/etc" && [ -e onlink/key ] || exit 0
-    for file in systemd/network/10-onlink.network NetworkManager/conf.d/onlink.conf; do
-        [ -s "$file" ] || continue
-        copy=$(echo "$file" | sed 's/onlink[.]/onlink-kept./')
-        install -d onlink/undo
-        echo "rm -f /etc/$copy" >"onlink/undo/$(dirname "$file" | tr / -)"
-        cp -p "$file" "$copy"
-    done
-)
-
 # An upgrade restarts only an agent that runs: a host that has left the mesh stays out of it.
 after_unpacking() {
     write_class_archive

@@ -51,7 +51,7 @@ cp -a "%{_topdir}/files/." "%{buildroot}"
 %pre
 #LIFECYCLE#
 # The argument is the number of versions that are installed afterwards.
-if [ "$1" = 1 ]; then before_install; else before_upgrade && keep_links_hidden; fi
+if [ "$1" = 1 ]; then before_install; else before_upgrade; fi
 
 %post
 if [ "$1" = 1 ] && command -v systemctl >/dev/null; then systemctl --quiet --no-reload enable onlink.service || true; fi
@@ -74,6 +74,7 @@ fi
 #LIFECYCLE#
 if [ "$1" = 0 ]; then
     # rpm has no purge, so the removal gives the links back to the network managers.
+    # Only hosts that were installed long ago have the last two scripts.
     for script in network-managers systemd-network NetworkManager-conf.d; do
         script=/etc/onlink/undo/$script
         if [ -e "$script" ]; then timeout 300 sh "$script" && rm "$script"; fi
