@@ -143,12 +143,11 @@ groups:
             unless on (job, instance) instance:onlink_stranger
             or instance:onlink_setting_differs and on (job, instance) up == 0)
       # When each host last had an instance of a service. The value stays for two days after the service's last instance.
-      # It is 0 once only other hosts serve, or the host has left. Agents before 0.8.0 export no drains, and have none.
+      # It is 0 once only other hosts serve, or the host has left.
       - record: job:onlink_service_served:timestamp
         expr: |-
           time() * group by (job, name, node) (
-            (onlink_service_instances > 0 and on (job, instance) onlink_build_info{version!~"0[.][0-7][.].*"})
-            * on (job, instance) group_left (node) instance:onlink_name)
+            (onlink_service_instances > 0) * on (job, instance) group_left (node) instance:onlink_name)
           or 0 * (last_over_time(job:onlink_service_served:timestamp[1h]) > 0
             and on (job, name) onlink_service_instances > 0)
           or 0 * (job:onlink_service_served:timestamp > 0
@@ -189,12 +188,9 @@ groups:
           -instance:onlink_down
           or sum by (job, instance) (onlink_paths{verdict=~"ok|lossy|black_hole"})
           / (sum by (job, instance) (onlink_paths{verdict!="not_probed"}) > 0)
-      # For the dashboards: the events of the last minute, as the host that has seen most of them counts them, and the
-      # times until routes were updated.
+      # For the dashboards: the events of the last minute, as the host that has seen most of them counts them.
       - record: job:onlink_member_events:increase1m
         expr: max by (job, event) (clamp_min(onlink_member_events_total - onlink_member_events_total offset 1m, 0))
-      - record: job:onlink_convergence_duration_seconds_bucket:rate2m
-        expr: sum by (job, le) (rate(onlink_convergence_duration_seconds_bucket[2m]))
       # For the dashboards: the start of each agent, with its version. It stays while the agent does not answer.
       - record: instance:onlink_start:timestamp
         expr: |-
@@ -227,13 +223,9 @@ groups:
               unless on (job) present_over_time(instance:onlink_event:timestamp{event="death"}[3m]),
               "instance", "A host", "", ""),
             "event", "death", "", "")
-      # For the dashboards: the busiest and the slowest hosts.
+      # For the dashboards: the busiest hosts.
       - record: instance:onlink_transmit_bytes:rate5m
-        expr: |-
-          sum by (job, instance) (
-            rate(onlink_carrier_bytes_total{direction="transmit"}[5m]) or on (job, instance) rate(onlink_tunnel_transmit_bytes_total[5m]))
-      - record: instance:onlink_peer_rtt_seconds:avg
-        expr: avg by (job, instance) (onlink_peer_rtt_seconds)
+        expr: sum by (job, instance) (rate(onlink_carrier_bytes_total{direction="transmit"}[5m]))
       # For the dashboards: the worst fault of each host as the label state. A worse host has a higher value.
       - record: instance:onlink_state
         expr: |-

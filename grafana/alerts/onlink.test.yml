@@ -20,9 +20,9 @@ tests:
       - { series: 'onlink_membership_view_info{job="onlink", instance="a", hash="1f"}', values: '1x200' }
       - { series: 'onlink_membership_view_info{job="onlink", instance="b", hash="1f"}', values: '1x200' }
       - { series: 'onlink_membership_view_info{job="onlink", instance="c", hash="1f"}', values: '1x200' }
-      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.1.0"}', values: '1x200' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.1.0"}', values: '1x200' }
-      - { series: 'onlink_build_info{job="onlink", instance="c", version="0.1.0"}', values: '1x200' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x200' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '1x200' }
+      - { series: 'onlink_build_info{job="onlink", instance="c", version="0.8.0"}', values: '1x200' }
       - { series: 'onlink_routes_desired{job="onlink", instance="a"}', values: '2x200' }
       - { series: 'onlink_routes_desired{job="onlink", instance="b"}', values: '2x200' }
       - { series: 'onlink_routes_desired{job="onlink", instance="c"}', values: '2x200' }
@@ -272,8 +272,8 @@ tests:
     interval: 30s
     input_series:
       - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
-      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.1.0"}', values: '1x200' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.2.0"}', values: '1x200' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x200' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.9.0"}', values: '1x200' }
     alert_rule_test:
       - eval_time: 80m
         alertname: OnlinkVersionSkew
@@ -290,9 +290,9 @@ tests:
   - name: OnlinkVersionSkew is silent during an upgrade of half an hour
     interval: 30s
     input_series:
-      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.1.0"}', values: '1x40' }
-      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.2.0"}', values: '_x40 1x200' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.2.0"}', values: '1x200' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x40' }
+      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.9.0"}', values: '_x40 1x200' }
+      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.9.0"}', values: '1x200' }
     promql_expr_test:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkVersionSkew", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkVersionSkew", alertstate="firing"}', exp_samples: [] }
@@ -1848,22 +1848,6 @@ tests:
       - eval_time: 9m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
-  - name: OnlinkServiceDown is silent if the last agent did not export its drains, also after its upgrade
-    interval: 1m
-    input_series:
-      - { series: 'up{job="onlink", instance="b"}', values: '1x20' }
-      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x20' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.7.0"}', values: '1x2 stale' }
-      - { series: 'onlink_build_info{job="onlink", instance="b", version="0.8.0"}', values: '_x3 1x9' }
-      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x2 stale' }
-      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
-      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x20' }
-      - { series: 'onlink_build_info{job="onlink", instance="a", version="0.8.0"}', values: '1x20' }
-      - { series: 'onlink_service_instances{job="onlink", instance="a", name="db"}', values: '1 1 stale' }
-    promql_expr_test:
-      - eval_time: 9m
-        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
-        exp_samples: []
   - name: OnlinkServiceDown fires for a host that has left, until any host drains the service
     interval: 1m
     input_series:
@@ -1880,7 +1864,7 @@ tests:
       - eval_time: 7m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
-  - name: OnlinkSettingDiffers fires after half an hour despite a missed scrape, and not for an older agent
+  - name: OnlinkSettingDiffers fires after half an hour despite a missed scrape
     interval: 1m
     input_series:
       - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="allow"}', values: '7x40' }
@@ -1889,7 +1873,6 @@ tests:
       - { series: 'onlink_shared_setting_hash{job="onlink", instance="c", setting="allow"}', values: '7x40' }
       - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="udp"}', values: '5x40' }
       - { series: 'onlink_shared_setting_hash{job="onlink", instance="b", setting="udp"}', values: '5x40' }
-      - { series: 'up{job="onlink", instance="old"}', values: '1x40' }
     promql_expr_test:
       - eval_time: 29m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
