@@ -161,7 +161,7 @@ sync_monitors() {
 }
 monitor_prints() { ip_on "$1" "route add blackhole $2" "route del blackhole $2" && has_lines "$LAB_RUN/$1/monitor" "$2 " 1; }
 
-# no_route_changed HOST...: since watch_routes. Prints the changes. Unreachable routes do not count, because an upgrade adds them.
+# no_route_changed HOST...: since watch_routes. Prints the changes. Unreachable routes do not count.
 no_route_changed() {
   local host
   sync_monitors "$@"

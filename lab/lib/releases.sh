@@ -1,10 +1,8 @@
 # shellcheck shell=bash
 # Earlier releases, built from the history of this repository on first use and cached outside the checkout. lib.sh sources this.
 
-declare -A RELEASES=(
-  [0.1.0]=ed694e4 [0.2.0]=330e1892 [0.3.0]=50ab3004 [0.4.0]=b6b00899 [0.5.0]=99ede2ba [0.6.0]=71243628
-  [0.7.0]=562df491 [0.8.0]=9cb9edf5
-)
+# The scenario token-lives needs 0.7.0 to create the join tokens that hosts still store. No other test may use it.
+declare -A RELEASES=([0.7.0]=562df491 [0.8.0]=9cb9edf5)
 # shellcheck disable=SC2034 # for the scripts that source this
 LAST_RELEASE=0.8.0
 
@@ -17,7 +15,7 @@ need_releases() {
 # release_launcher VERSION: prints the path of that release's bin/onlink.
 release_launcher() { release_file "$1" onlink/bin/onlink; }
 
-# release_file VERSION NAME: prints the path of onlink.tar.gz (the archive without Java), onlink.service or onlink.deb.
+# release_file VERSION NAME: prints the path of one of the release's files, such as onlink.deb.
 release_file() {
   local commit=${RELEASES[$1]:?is no release}
   local directory=$CACHE/releases/$commit
@@ -38,8 +36,7 @@ build_release() {
   say "Building the release $1 into $2; this takes about a minute, once."
   rm -rf "$work"
   if ! { git clone -q --shared --no-checkout "$REPO" "$work" && cd "$work" && git checkout -q --detach "$1" &&
-    mkdir -p .mvn result && compile_release &&
-    mv agent/target/onlink deploy/systemd/onlink.service result/ && mv agent/target/onlink-*.tar.gz result/onlink.tar.gz; }; then
+    mkdir -p .mvn result && compile_release && mv agent/target/onlink result/; }; then
     die "the release $1 cannot be built; its sources are in $work"
   fi
   mv result "$2" && rm -rf "$work"
@@ -47,12 +44,8 @@ build_release() {
 
 # Runs the build of the release in this directory. It leaves out lint, tests, compression and all packages except the .deb.
 compile_release() {
-  if [[ -e deploy/package ]]; then
-    say -Pquick >.mvn/maven.config
-    find agent/src/test/java -name '*.java' ! -name CommandDocs.java ! -name CompletionTable.java -delete
-    sed -i -E '/^make_(archive|image|sbom)$/d; s/^for part in archive deb rpm image;/for part in deb;/' deploy/package
-    DPKG_DEB_COMPRESSOR_TYPE=none deploy/package && mv dist/onlink_*.deb result/onlink.deb
-  else
-    mvn -B -ntp -q package -Dmaven.test.skip=true
-  fi
+  say -Pquick >.mvn/maven.config
+  find agent/src/test/java -name '*.java' ! -name CommandDocs.java ! -name CompletionTable.java -delete
+  sed -i -E '/^make_(archive|image|sbom)$/d; s/^for part in archive deb rpm image;/for part in deb;/' deploy/package
+  DPKG_DEB_COMPRESSOR_TYPE=none deploy/package && mv dist/onlink_*.deb result/onlink.deb
 }

@@ -112,14 +112,6 @@ read_journals() {
 # install_in_image PACKAGE: all hosts then have it, as from a machine image. Before the first boot.
 install_in_image() { dpkg -i "$FILES/$1" >"$LAB_RUN/dpkg" 2>&1 || die "$1 cannot be installed: $(<"$LAB_RUN/dpkg")"; }
 
-# install_archive HOST ARCHIVE UNIT: by hand, as the first release needs it.
-install_archive() {
-  enter "$1" "tar -C /opt -xzf $2"
-  enter "$1" 'ln -s /opt/onlink/bin/onlink /usr/local/bin/onlink'
-  enter "$1" "install -m 644 $3 /etc/systemd/system/onlink.service"
-  enter "$1" 'systemctl daemon-reload'
-}
-
 # invite HOST NEW_HOST [LINE]: LINE reads the invitation; default: onlink join. INVITE_FLAGS are for the invitation.
 invite() {
   typed "$1" "onlink invite | ssh root@${2^^} ${3:-onlink join}"

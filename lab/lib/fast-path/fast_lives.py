@@ -210,11 +210,8 @@ def removal() -> None:
     flow = Tcp()
     flow.fast()
     with flow.busy():
-        scenario("stop_agent a && FAST= with_release 0.6.0 start a && connect a")
-    claim(
-        "0.6.0 takes over without loss, although the programs are still attached",
-        soon(lambda: "fast_" not in A.run("nft list ruleset")),
-    )
+        scenario("stop_agent a && with_release $LAST_RELEASE start a && connect a")
+    claim("the last release takes over without loss, and attaches its programs", A.has_programs_for(1))
     scenario("stop_agent a && on a onlink cleanup --run-dir $LAB_RUN/a/run --state-dir $LAB_RUN/a/state >/dev/null")
     claim("cleanup removes the programs", "onlink" not in A.run("tc filter show dev eth0 ingress"))
     claim("the qdisc stays only if it is another program's", ("clsact" in A.run("tc qdisc")) == HAS_TCX)

@@ -6,7 +6,6 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, field
-from ipaddress import ip_address
 from random import Random
 
 from . import knocks, saved
@@ -64,23 +63,14 @@ def check(patience: int = 0) -> Callable[[Finder], Finder]:
 
 
 def judged_packets(mesh: Mesh, packets: Iterable[Packet], to_lan: bool = False) -> list[Packet]:
-    """Leaves out the packets of earlier releases, and those of the LAN's machine, which has no agent.
+    """Leaves out the packets of the LAN's machine, which has no agent.
 
     Its gateway sends to that machine without a tunnel, so such packets count only with `to_lan`.
     """
-    others = set()
-    for name, node in mesh.model.nodes.items():
-        if node.release:
-            others |= {mesh.network.address(name), mesh.network.public(name)}
-    # Version 0.2.0 has no unreachable routes, so its containers send to a dead peer along the default route.
-    old = [subnet for host in mesh.hosts.values() if host.node.release == "0.2.0" for subnet in host.subnets]
     return [
         packet
         for packet in packets
-        if others.isdisjoint(packet.ends)
-        and (to_lan or packet.ends[1] != mesh.network.lan_machine)
-        and packet.ends[0] != mesh.network.lan_machine
-        and not any(ip_address(packet.ends[0]) in subnet for subnet in old)
+        if (to_lan or packet.ends[1] != mesh.network.lan_machine) and packet.ends[0] != mesh.network.lan_machine
     ]
 
 
@@ -167,7 +157,7 @@ def card(mesh: Mesh, step: Step) -> Iterator[str]:
 def forgotten(mesh: Mesh, step: Step) -> Iterator[str]:
     """no host misses one that was short-lived, has left or was forgotten"""
     absent = [node for node in mesh.model.nodes.values() if not node.live]
-    if absent and not mesh.world.release and not any(node.missed for node in absent):
+    if absent and not any(node.missed for node in absent):
         for host in mesh.judged():
             if "onlink forget" in host.ask("/v1/status")[1]:
                 yield f"{host.name} advises onlink forget"
@@ -274,7 +264,6 @@ def plain(mesh: Mesh, step: Step) -> Iterator[str]:
 @check()
 def leak(mesh: Mesh, step: Step) -> Iterator[str]:
     """no packet for the overlay, the LAN or a placeholder follows a default route, and no stranger gets payload"""
-    old = [subnet for host in mesh.hosts.values() if host.node.release for subnet in host.subnets]
     # Until its fix, the operator's own rule leads the packets from a node IP to the router.
     ruled = {mesh.network.address(name) for at, name, fix in mesh.fixes if at == mesh.step and "ip rule" in fix}
     for packet in judged_packets(mesh, mesh.router_tap.take(), to_lan=True):
@@ -282,7 +271,7 @@ def leak(mesh: Mesh, step: Step) -> Iterator[str]:
             continue
         # A new host does not know a LAN before it has heard a gateway.
         unknown = packet.ends[1] == mesh.network.lan_machine and mesh.booted_in == mesh.step
-        if not unknown and not any(ip_address(packet.ends[0]) in subnet for subnet in old):
+        if not unknown:
             yield f"{packet} has reached the router at {step.event}"
     for site, stranger in mesh.network.strangers.items():
         yield from (f"the stranger in {site} has read {Packet(data)}" for data in stranger.received() if MARK in data)
@@ -352,5 +341,5 @@ def agents(mesh: Mesh, step: Step) -> Iterator[str]:
                 yield f"{host.name} ended with {code} at {step.event}"
         log = read(host.log)
         news, host.log_judged = log[host.log_judged :], len(log)
-        if not host.node.release and (trace := re.search(r"\sat [\w.$/@<>-]+\(.*\)\n|Exception in thread .*", news)):
+        if trace := re.search(r"\sat [\w.$/@<>-]+\(.*\)\n|Exception in thread .*", news):
             yield f"{host.name} logged {trace[0].strip()}"

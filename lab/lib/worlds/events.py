@@ -277,7 +277,7 @@ class Readdress(Event):
         homes = [name for name in model.live() if model.at_home(name) and not model.at_home(self.a)]
         needed = any(set(model.inviters(name)) <= {self.a} for name in homes)
         node = model.nodes[self.a]
-        return not (model.world.grants or node.legacy or node.public_card or model.in_lan(self.a) or needed)
+        return not (model.world.grants or node.public_card or model.in_lan(self.a) or needed)
 
     def change(self, model: Model) -> None:
         model.nodes[self.a].address_changes += 1
@@ -328,7 +328,7 @@ class AtHome(Event, listed=False):
 
     def needs(self, model: Model) -> object:
         all_run = not any(node.stopped or node.deaf for node in model.nodes.values())
-        return model.at_home(self.a) and all_run and not (model.mixed() or self.a in model.world.lan)
+        return model.at_home(self.a) and all_run and self.a not in model.world.lan
 
 
 class Move(AtHome):
@@ -436,8 +436,7 @@ class Block(Event):
     weight = 0.7
 
     def needs(self, model: Model) -> object:
-        alone = [model.nodes[name].site for name in model.live()].count(model.nodes[self.a].site) == 1
-        return alone and not model.mixed()
+        return [model.nodes[name].site for name in model.live()].count(model.nodes[self.a].site) == 1
 
     def run(self, mesh: Mesh) -> None:
         gossip = [f"meta l4proto {{ tcp, udp }} th {port} 5114 accept" for port in ("sport", "dport")]
@@ -449,9 +448,6 @@ class Block(Event):
 
 class Lease(Event):
     """its DHCP lease ends, and it has a link-local address for 20 s; its status has that one error"""
-
-    def needs(self, model: Model) -> object:
-        return not model.nodes[self.a].release
 
     def run(self, mesh: Mesh) -> None:
         host = mesh.hosts[self.a]
@@ -474,7 +470,7 @@ class Twin(Event):
 
     def needs(self, model: Model) -> object:
         node, world = model.nodes[self.a], model.world
-        plain = not (world.grants or model.rotations or model.mixed() or model.cuts or model.in_lan(self.a))
+        plain = not (world.grants or model.rotations or model.cuts or model.in_lan(self.a))
         return plain and node.site not in world.nat + world.homes and model.inviters(self.a)
 
     def run(self, mesh: Mesh) -> None:
@@ -543,9 +539,6 @@ class Vpn(Event):
     """a VPN's default route takes the host's own subnet, until its status says so"""
 
     weight = 0.5
-
-    def needs(self, model: Model) -> object:
-        return not model.nodes[self.a].release
 
     def run(self, mesh: Mesh) -> None:
         host = mesh.hosts[self.a]
@@ -729,9 +722,6 @@ class Starve(Event):
 
     harmless = True
 
-    def needs(self, model: Model) -> object:
-        return not model.nodes[self.a].release
-
     def run(self, mesh: Mesh) -> None:
         with no_death(mesh):
             for _ in range(10):
@@ -743,9 +733,6 @@ class Starve(Event):
 
 class Delay(Event):
     """for 12 s, each of its packets waits for 3 s; no host removes a route"""
-
-    def needs(self, model: Model) -> object:
-        return not model.mixed()
 
     def run(self, mesh: Mesh) -> None:
         host = mesh.hosts[self.a]
@@ -763,7 +750,7 @@ class Outage(Event):
     """its agent hangs, and its network fails until its peers have removed its routes; 15 s later they have them again"""
 
     def needs(self, model: Model) -> object:
-        return not (model.nodes[self.a].ephemeral or model.mixed())
+        return not model.nodes[self.a].ephemeral
 
     def run(self, mesh: Mesh) -> None:
         host, model = mesh.hosts[self.a], mesh.model
@@ -785,7 +772,7 @@ class LongStop(Event):
 
     def needs(self, model: Model) -> object:
         running = {name for name in model.live() if not model.nodes[name].stopped}
-        return len(model.world.lan) > 1 and set(model.world.lan) < running and not model.mixed()
+        return len(model.world.lan) > 1 and set(model.world.lan) < running
 
     def run(self, mesh: Mesh) -> None:
         user = next(host for host in mesh.judged() if host.name not in mesh.world.lan)
@@ -859,7 +846,7 @@ class Switch(Event):
 
 
 class Upgrade(Restart):
-    """it gets the version under test, with the settings of docs/reference/older-releases.md"""
+    """it gets the version under test"""
 
     weight = 4
 
@@ -868,14 +855,6 @@ class Upgrade(Restart):
 
     def change(self, model: Model) -> None:
         model.nodes[self.a].release = ""
-
-    def run(self, mesh: Mesh) -> None:
-        host = mesh.hosts[self.a]
-        host.configure({"accept-keys": "true", "wireguard": "auto", "relay": "auto"} | mesh.world.settings())
-        host.configure({"overlay-unreachable": "true"})
-        host.configure({"overlay-cidr": mesh.overlay})  # 0.1.0 knows no IPv6.
-        shutil.rmtree(host.backup)
-        super().run(mesh)
 
 
 class Wipe(Event):
@@ -904,15 +883,15 @@ class Rekey(Event):
     harmless = True
 
     def needs(self, model: Model) -> object:
-        return model.world.encrypt != "off" and not model.nodes[self.a].release
+        return model.world.encrypt != "off"
 
     def run(self, mesh: Mesh) -> None:
         if not mesh.hosts[self.a].ask("/v1/rekey", "POST")[0]:
             raise Stop(f"the agent of {self.a} does not answer")
 
 
-def can_rotate(model: Model, by: str) -> bool:
-    return not model.nodes[by].release and not any(node.legacy or node.stopped for node in model.nodes.values())
+def can_rotate(model: Model) -> bool:
+    return not any(node.stopped for node in model.nodes.values())
 
 
 class Rotate(Event):
@@ -921,7 +900,7 @@ class Rotate(Event):
     form, weight, harmless = "BY", 1.5, True
 
     def needs(self, model: Model) -> object:
-        return can_rotate(model, self.a)
+        return can_rotate(model)
 
     def change(self, model: Model) -> None:
         model.rotations += 1
@@ -934,8 +913,7 @@ class Rotate(Event):
 
 
 def can_join(model: Model, name: str) -> bool:
-    """Earlier releases have known faults in returning to a mesh."""
-    return bool(model.inviters(name)) and not model.nodes[name].release
+    return bool(model.inviters(name))
 
 
 class Reboot(Event):
@@ -1064,7 +1042,7 @@ class Forget(Event):
     form, weight, harmless = "BY", 6, True
 
     def needs(self, model: Model) -> object:
-        return any(node.missed for node in model.nodes.values()) and not model.mixed()
+        return any(node.missed for node in model.nodes.values())
 
     def change(self, model: Model) -> None:
         for node in model.nodes.values():
@@ -1093,7 +1071,7 @@ class Remove(Leave):
     form = "HOST BY"
 
     def needs(self, model: Model) -> object:
-        return can_join(model, self.a) and can_rotate(model, self.b)
+        return can_join(model, self.a) and can_rotate(model)
 
     def change(self, model: Model) -> None:
         super().change(model)
@@ -1127,7 +1105,7 @@ class ScaleOut(Event):
     def needs(self, model: Model) -> object:
         room = len(model.live()) <= len(model.world.sites) and len(model.nodes) < len(ascii_lowercase)
         node = model.nodes[self.a]
-        return room and not (node.release or node.ephemeral or model.in_lan(self.a) or self.a in model.world.private)
+        return room and not (node.ephemeral or model.in_lan(self.a) or self.a in model.world.private)
 
     def change(self, model: Model) -> None:
         model.add(model.nodes[self.a].site, ephemeral=True)
@@ -1155,7 +1133,7 @@ class Heir(ScaleOut):
     weight = 0
 
     def fits(self, model: Model) -> bool:
-        return not model.nodes[self.a].on and model.world.subnets == "fixed"
+        return not model.nodes[self.a].on and model.world.subnets == "fixed" and not model.world.grants
 
     def change(self, model: Model) -> None:
         model.nodes[self.a].scrapped = True

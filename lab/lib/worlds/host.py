@@ -87,9 +87,8 @@ class Host:
     def own_settings(self) -> dict[str, object]:
         number = self.node.heir_of or self.node.number
         subnet = f"10.50.{number}.0/24"
-        if self.world.ipv6 and self.node.release != "0.1.0":
+        if self.world.ipv6:
             subnet += f",fd50:0:0:{number:x}00::/64"
-        ruled = self.world.rules and not self.node.release
         return {
             "node-name": self.name,
             "key-file": self.disk / "key",
@@ -98,8 +97,8 @@ class Host:
             "subnet": subnet if self.world.subnets == "fixed" else "",
             "lan": self.network.lan_prefix if self.name in self.world.lan else "",
             "ephemeral": "true" if self.node.ephemeral else "",
-            "access": ruled and "enforce",
-            "allow": ruled and ",".join(rules.pick(self.world.rules, self.network.lan_prefix)),
+            "access": self.world.rules and "enforce",
+            "allow": self.world.rules and ",".join(rules.pick(self.world.rules, self.network.lan_prefix)),
         }
 
     def has_rules(self) -> bool:
@@ -202,8 +201,6 @@ class Host:
         return prefixes
 
     def workload_settings(self) -> dict[str, str]:
-        if self.node.release == "0.1.0":  # It writes no subnet.env.
-            return {"SUBNET": str(self.own_settings()["subnet"]), "MTU": str(self.world.site_mtu(self.node.site) - 20)}
         return dict(re.findall(r"(?m)^MESH_(\w+)=(.+)$", read(self.run_dir / "subnet.env")))
 
     def is_up(self) -> bool:
@@ -263,9 +260,7 @@ class Host:
         self.at_boot = now
         # Only the state directory says which links and sysctls the agent has changed.
         excused = r"sysctl|mybr0|tunl0@\w+ +\w+$"
-        return sorted(
-            line for line in changes if not self.node.release and not (self.wiped and re.search(excused, line))
-        )
+        return sorted(line for line in changes if not (self.wiped and re.search(excused, line)))
 
     def describe(self) -> str:
         parts = [self.ask(f"/v1/{page}")[1] for page in ("status", "paths", "history")]

@@ -40,7 +40,6 @@ def ends(host: Host, itself: bool = True) -> Iterator[tuple[Namespace, End]]:
 
 
 def possible(mesh: Mesh) -> Iterator[Knock]:
-    """A host that was set up with an earlier release has no rules."""
     rules = pick(mesh.world.rules, mesh.network.lan_prefix)
     ruled = [host for host in mesh.live() if host.has_rules()]
     gateways = [host for host in mesh.live() if host.name in mesh.world.lan]

@@ -33,6 +33,7 @@ class Mesh:
         self.rotated_at = float("-inf")
         self.authority = work / "authority"
         self.signed = [f"--authority={self.authority}"] if world.grants else []
+        self.granted = {"a"}  # the names that have had a grant
         self.overlay = f"{OVERLAY},{OVERLAY6}" if world.ipv6 else OVERLAY
         self.plain_tap = Tap(self.network.router, UNENCRYPTED) if world.encrypt == "require" else None
         self.router_tap = Tap(self.network.router, FOR_THE_MESH, "site")
@@ -52,8 +53,8 @@ class Mesh:
         return [host for host in self.hosts.values() if host.node.live]
 
     def judged(self) -> list[Host]:
-        """The hosts whose faults count: those that run the version under test."""
-        return [host for host in self.live() if host.agent and not host.node.release]
+        """The hosts whose faults count: those whose agents run."""
+        return [host for host in self.live() if host.agent]
 
     def add_host(self) -> Host:
         """Boots the next host of the model."""
@@ -83,8 +84,12 @@ class Mesh:
     def invitation(self, inviter: Host, host: Host) -> str:
         words = ["invite"]
         if self.world.grants:
-            addresses = {"node-ip": self.network.address(host.name), "public-ip": self.network.public(host.name)}
-            words += self.signed + flags({"node-name": host.name, "lan": host.own_settings()["lan"], **addresses})
+            own, address = host.own_settings(), self.network.address(host.name)
+            words += [host.name, self.network.public(host.name) or address, *self.signed]
+            words += flags({"node-ip": address, "subnet": own["subnet"], "lan": own["lan"]})
+            if host.name in self.granted:
+                words.append("--replace")
+            self.granted.add(host.name)
         # Hosts that join together share one, which saves starts of Java.
         key = (self.step, inviter.name, self.model.needs_fresh_invitation(host.name) and host.name, *words)
         if key not in self.invitations:
@@ -101,16 +106,11 @@ class Mesh:
     def join(self, host: Host) -> None:
         self.booted_in = self.step
         inviter = self.hosts[self.model.inviters(host.name)[0]]
-        if host.node.legacy:
-            shutil.copy(inviter.disk / "key", host.disk)
-            host.configure({"seed": self.network.address(inviter.name), "bridge": "mybr0", **host.own_settings()})
-            host.configure({"overlay-cidr": OVERLAY} if host.node.release == "0.1.0" else self.common_settings())
-        else:
-            settings = {} if host.config.exists() else host.own_settings() | self.world.settings()
-            if settings:
-                settings["private-network"] = self.hidden_network(host)
-                settings["public-ip"] = host.name in self.world.private and "none"
-            host.onlink("join", *flags(settings), text=self.invitation(inviter, host))
+        settings = {} if host.config.exists() else host.own_settings() | self.world.settings()
+        if settings:
+            settings["private-network"] = self.hidden_network(host)
+            settings["public-ip"] = host.name in self.world.private and "none"
+        host.onlink("join", *flags(settings), text=self.invitation(inviter, host))
         host.key = self.model.rotations
         shutil.rmtree(host.backup, ignore_errors=True)
         host.start()
@@ -126,16 +126,14 @@ class Mesh:
             self.join(host)
 
     def back_up(self) -> None:
-        """Keeps the oldest disk of each host since it was invited or upgraded."""
+        """Keeps the oldest disk of each host since it was invited."""
         for host in self.live():
             if not host.backup.exists():
                 host.net.attempt("cp", "-a", str(host.disk), str(host.backup))
                 host.backup_key = host.key
 
     def change_key(self, host: Host, *command: str) -> None:
-        nodes = self.model.nodes.values()
-        # docs/reference/older-releases.md: 0.3.0 forgets no host.
-        force = any(node.missed or (self.world.release and not node.live) for node in nodes)
+        force = any(node.missed for node in self.model.nodes.values())
         host.onlink(*command, *self.signed, *(["--force"] if force else []))
         self.rotated_at = time.monotonic()
         for member in self.live():

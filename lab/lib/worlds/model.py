@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from itertools import combinations
 from string import ascii_lowercase
 
-from .world import LEGACY, World
+from .world import World
 
 
 @dataclass
@@ -34,11 +34,6 @@ class Node:
     def live(self) -> bool:
         return self.on and self.member
 
-    @property
-    def legacy(self) -> bool:
-        """Whether its release lacks node keys, WireGuard and relays."""
-        return self.release in LEGACY
-
 
 class Model:
     def __init__(self, world: World) -> None:
@@ -46,7 +41,7 @@ class Model:
         self.nodes: dict[str, Node] = {}
         for name, site in world.hosts().items():
             release = world.release if name in world.old else ""
-            self.nodes[name] = Node(name, site, release, follows_public_ip=name != "a" and not release)
+            self.nodes[name] = Node(name, site, release, follows_public_ip=name != "a")
             self.nodes[name].public_card, self.nodes[name].stock = name in world.public, name in world.stock
         self.cuts = {way for pair in world.cuts.split(",") if pair for way in (pair, pair[::-1])}
         self.filter = world.net
@@ -58,9 +53,6 @@ class Model:
 
     def live(self) -> list[str]:
         return [name for name, node in self.nodes.items() if node.live]
-
-    def mixed(self) -> bool:
-        return any(node.release and not node.scrapped for node in self.nodes.values())
 
     def has_public_ip(self, name: str) -> bool:
         return self.nodes[name].site in self.world.nat and name not in self.world.private
@@ -82,7 +74,7 @@ class Model:
         if self.nodes[a].site == self.nodes[b].site:
             return True
         if self.at_home(a) or self.at_home(b):
-            return any(not (self.at_home(name) or self.nodes[name].release) for name in (a, b))
+            return not (self.at_home(a) and self.at_home(b))
         return not {a, b} & set(self.world.private)
 
     def neighbours(self, name: str) -> list[str]:
@@ -91,13 +83,13 @@ class Model:
     def inviters(self, name: str) -> list[str]:
         public = [other for other in self.neighbours(name) if not (other in self.world.private or self.at_home(other))]
         nodes = [self.nodes[other] for other in public]
-        return [node.name for node in nodes if not (node.release or node.stopped or node.ephemeral)]
+        return [node.name for node in nodes if not (node.stopped or node.ephemeral)]
 
     def relays(self, a: str, b: str) -> list[str]:
         """The hosts that must be able to carry the traffic of this pair."""
-        if self.adjacent(a, b) or self.nodes[a].legacy or self.nodes[b].legacy:
+        if self.adjacent(a, b):
             return []
-        able = [name for name in self.neighbours(a) if not (self.nodes[name].legacy or self.at_home(name))]
+        able = [name for name in self.neighbours(a) if not self.at_home(name)]
         return [name for name in able if self.adjacent(name, b)]
 
     def possible_relays(self, a: str, b: str) -> list[str]:
@@ -107,17 +99,11 @@ class Model:
         others = [name for name in self.live() if name not in (a, b)]
         return [name for name in others if not {a + name, name + a, b + name, name + b} & self.cuts]
 
-    def has_carrier(self, name: str) -> bool:
-        node, dropped = self.nodes[name], self.filter.partition("@")[0]
-        if node.release == "0.1.0":
-            return dropped in ("open", "noesp")
-        return not node.legacy or dropped in ("open", "noipip") or (self.world.encrypt == "off" and not self.world.ipv6)
-
     def whole(self) -> bool:
         """Whether all live hosts must reach each other."""
         live = self.live()
         connected = all(self.adjacent(a, b) or self.relays(a, b) for a, b in combinations(live, 2))
-        return len(live) > 1 and connected and all(map(self.has_carrier, live))
+        return len(live) > 1 and connected
 
     def can_form(self) -> bool:
         return self.whole() and all(any(by < name for by in self.inviters(name)) for name in self.live()[1:])

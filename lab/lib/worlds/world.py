@@ -11,7 +11,6 @@ FILTERS = {
     "tcpudp": "ip protocol != { 6, 17 }",
 }
 FILTER_FORM = f"({'|'.join(FILTERS)})(@[1-9])?"
-LEGACY = ("0.1.0", "0.2.0")
 
 
 def dimension(text: str, share: float, values: str = "1", default: str = "", form: str = "") -> str:
@@ -24,9 +23,7 @@ class World:
     """A seed picks in this order, and leaves out a value that does not fit the earlier ones."""
 
     sites: str = dimension("the network of each host a, b, ...", 0.7, "1123 1223 1122", "1234", "[1-9]{2,6}")
-    release: str = dimension(
-        "an earlier release on the hosts in `old`", 0.3, "0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0"
-    )
+    release: str = dimension("the last release, which the hosts in `old` run", 0.3, "0.8.0")
     old: str = dimension("the hosts with that release", 0.5, "c d", "b", "[b-f]+")
     nat: str = dimension("the networks behind 1:1 NAT", 0.5, "1 2 12 23", form="[1-9]+")
     private: str = dimension("hosts there behind a NAT gateway, with public-ip: none", 0.9, "b c d", form="[b-f]+")
@@ -75,12 +72,11 @@ class World:
         return int(dict(enumerate(self.mtu.split(","), 1)).get(int(site)) or 1500)
 
     def allows_public_card(self, name: str) -> bool:
-        old = self.release and name in self.old
-        return not (old or self.direct or name in self.private + self.lan or self.hosts().get(name, "0") in self.homes)
+        return not (self.direct or name in self.private + self.lan or self.hosts().get(name, "0") in self.homes)
 
     def allows_stock(self, name: str) -> bool:
         """The tester's model of the access rules knows no such firewall."""
-        return not (self.firewall or self.direct or self.rules or (self.release and name in self.old))
+        return not (self.firewall or self.direct or self.rules)
 
     def words(self) -> list[str]:
         return [
@@ -97,7 +93,6 @@ class World:
         sites = self.hosts()
         if set(self.old + self.private + self.lan + self.cuts + self.public + self.stock) - {",", *sites}:
             return "a dimension names a host that `sites` lacks"
-        mtus = set(map(self.site_mtu, sites.values()))
         rules = {
             "a public card needs a plain host": not all(map(self.allows_public_card, self.public)),
             "a stock firewall must be the only one": not all(map(self.allows_stock, self.stock)),
@@ -106,20 +101,8 @@ class World:
             "a home needs a network of its own, without the first host": set(self.homes) - set(self.sites)
             or set(self.homes) & {*self.nat, self.sites[0]},
             "homes and private hosts may lack a common helper": self.homes and self.private,
-            "homes need current hosts, or public ones with 0.3.0 or later and require": self.homes
-            and self.release
-            and (self.release in LEGACY or self.encrypt != "require" or any(sites[n] in self.homes for n in self.old)),
             "accept-lans excludes direct": self.lan and self.direct,
             "onecard needs gateways in one network without NAT": self.onecard
             and (len({sites[name] for name in self.lan}) != 1 or sites[self.lan[0]] in self.nat + self.homes),
-            "0.1.0 cannot encrypt": self.release == "0.1.0" and self.encrypt == "require",
-            "0.1.0 needs ten minutes to lower the MTU of a flow": self.release == "0.1.0"
-            and self.icmp == "0"
-            and len(mtus | {min(*mtus, int(self.transit or 9999))}) > 1,
-            "this release is set up with fixed subnets": self.release in LEGACY and self.subnets == "auto",
-            "this release lacks a feature": self.release in LEGACY
-            and (self.nat or self.lan or self.grants or self.firewall in ("iptables", "nft") or self.flags),
-            "this release has a known fault there": self.release
-            and (self.private or (self.direct and self.firewall) or (self.ipv6 and self.firewall == "firewalld")),
         }
         return next((text for text, broken in rules.items() if broken), None)

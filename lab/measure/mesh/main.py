@@ -67,7 +67,7 @@ def parse_options() -> argparse.Namespace:
         type=some_of(SYSTEMS, RELEASES),
         default=DEFAULT_SYSTEMS,
         help=f"'all' or some of {','.join(SYSTEMS)}; default: all except atomix. "
-        "A number, such as 0.7.0 or 0.7.0-auto, selects that release",
+        "A number, such as 0.8.0 or 0.8.0-auto, selects that release",
     )
     add(
         "--also",
