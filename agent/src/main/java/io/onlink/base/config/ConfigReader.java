@@ -42,7 +42,7 @@ public final class ConfigReader {
 
     private final Path defaultFile;
     private final Path hostNameFile;
-    private Optional<String> content = Optional.empty();
+    private Optional<byte[]> content = Optional.empty();
     private boolean atBoot;
 
     public ConfigReader() {
@@ -68,7 +68,7 @@ public final class ConfigReader {
     /** Reads all settings as if the file had this content. */
     public static Config ofContent(Path file, byte[] content, Map<String, String> environment) throws ConfigException {
         ConfigReader reader = new ConfigReader();
-        reader.content = Optional.of(InputText.decode(content));
+        reader.content = Optional.of(content);
         return reader.read(List.of(Setting.CONFIG.flag() + "=" + file), environment);
     }
 

@@ -1,15 +1,17 @@
 package io.onlink.base.config;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /**
  * Reads text as editors, word processors, wikis and templates write it. All files and settings that people write pass
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class InputText {
     /** Takes the place of bytes that are not UTF-8. Harmless in a comment, refused in a value. */
-    static final char UNREADABLE = '\ufffd';
+    public static final char UNREADABLE = '\ufffd';
 
     private static final String QUOTES = "\"'`\u2018\u2019\u201a\u201b\u201c\u201d\u201e\u201f\u00ab\u00bb\uff02";
 
@@ -38,32 +40,66 @@ public final class InputText {
     private InputText() {}
 
     /**
-     * Reads a text file.
+     * Reads a file that a user has saved for Onlink, as {@link #decode} describes.
+     *
+     * @throws IllegalArgumentException as {@link #bytes} and {@link #decode} do
+     */
+    public static String read(Path file, int maxBytes) throws IOException {
+        return decode(bytes(file, maxBytes));
+    }
+
+    /**
+     * Reads the bytes of a file.
      *
      * @throws IllegalArgumentException if it is longer, with a message that continues the file name
      */
-    public static String read(Path file, int maxBytes) throws IOException {
+    public static byte[] bytes(Path file, int maxBytes) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {
                 throw new IllegalArgumentException("is longer than " + maxBytes + " bytes");
             }
-            return decode(bytes);
+            return bytes;
         }
     }
 
-    /** Decodes UTF-8 or UTF-16, with or without a byte-order mark. All spaces become plain ones. */
+    /** Works like {@link #verbatim}, but drops invisible characters, and makes all spaces plain ones. */
     public static String decode(byte[] bytes) {
-        return plain(new String(bytes, charset(bytes)));
+        return plain(verbatim(bytes));
     }
 
-    /** A setting starts with an ASCII character, so a zero among the first two bytes shows the byte order of UTF-16. */
-    public static Charset charset(byte[] bytes) {
-        int first = bytes.length < 2 ? 0 : ((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff);
-        if (first == 0xfffe || (first != 0 && (first & 0xff) == 0)) {
-            return StandardCharsets.UTF_16LE;
+    /**
+     * Decodes UTF-8, or the encoding that a byte-order mark names. Malformed bytes become {@link #UNREADABLE}.
+     *
+     * @throws IllegalArgumentException if the text has another encoding in whole or in part, with a message that
+     *     continues the file name
+     */
+    public static String verbatim(byte[] bytes) {
+        String text = new String(bytes, charset(bytes));
+        // UTF-16 that is read as UTF-8 has zero bytes. UTF-8 that is read as UTF-16 loses its last line feed.
+        int zero = text.indexOf(0);
+        if (zero >= 0) {
+            throw misread(text.substring(0, zero + 1), ", or is UTF-16 without a byte-order mark (zero byte in");
+        } else if (bytes.length > 0 && bytes[bytes.length - 1] == '\n' && !text.endsWith("\n")) {
+            throw misread(text, " (UTF-8 in");
         }
-        return first == 0xfeff || (first != 0 && first < 0x100) ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+        return text;
+    }
+
+    private static IllegalArgumentException misread(String upToFault, String evidence) {
+        return new IllegalArgumentException("mixes UTF-8 and UTF-16" + evidence + " line "
+                + upToFault.lines().count() + "); save it as UTF-8, and retype any garbled lines");
+    }
+
+    /** The library only names the encoding here, because its own decoder stops at a stray byte in a comment. */
+    static Charset charset(byte[] bytes) {
+        try (YamlUnicodeReader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
+            // An empty read makes it look at the byte-order mark.
+            var unused = reader.read(new char[0]);
+            return reader.getEncoding();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static String plain(String text) {

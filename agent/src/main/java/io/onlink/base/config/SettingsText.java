@@ -1,10 +1,12 @@
 package io.onlink.base.config;
 
 import io.onlink.base.http.Json;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CodingErrorAction;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 public final class SettingsText {
     private static final Pattern COMMENT = Pattern.compile("(?<=\\s)#[^\\r\\n]*");
 
+    private final byte[] bytes;
     private final Charset charset;
     private final String text;
     private final String newline;
@@ -34,18 +37,13 @@ public final class SettingsText {
     private final List<NodeTuple> entries;
 
     private SettingsText(byte[] bytes) {
-        Charset detected = InputText.charset(bytes);
-        // ISO 8859-1 keeps bytes that are not UTF-8.
-        charset = Arrays.equals(new String(bytes, detected).getBytes(detected), bytes)
-                ? detected
-                : StandardCharsets.ISO_8859_1;
-        text = new String(bytes, charset);
+        this.bytes = bytes;
+        charset = InputText.charset(bytes);
+        text = InputText.verbatim(bytes);
         newline = text.contains("\r\n") ? "\r\n" : text.contains("\r") ? "\r" : "\n";
         StringBuilder seen = new StringBuilder();
         for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
-            int point = text.codePointAt(at);
-            String plain = InputText.plain(
-                    Character.toString(point < 0x80 || charset.equals(detected) ? point : InputText.UNREADABLE));
+            String plain = InputText.plain(Character.toString(text.codePointAt(at)));
             if (!plain.isEmpty()) {
                 seen.append(plain);
                 positions.add(at);
@@ -68,7 +66,7 @@ public final class SettingsText {
         if (wanted.equals(before.values())) {
             return bytes;
         }
-        byte[] edited = before.edit(key, values).getBytes(before.charset);
+        byte[] edited = before.edit(key, values);
         if (!new SettingsText(edited).values().equals(wanted)) {
             throw new IllegalArgumentException("has a form that this command cannot change");
         }
@@ -96,7 +94,7 @@ public final class SettingsText {
         return node instanceof ScalarNode scalar ? scalar.getValue() : "";
     }
 
-    private String edit(String key, List<String> values) {
+    private byte[] edit(String key, List<String> values) {
         int index = entries.stream()
                 .map(entry -> scalar(entry.getKeyNode()))
                 .toList()
@@ -121,7 +119,8 @@ public final class SettingsText {
                 .map(comment -> comment.group() + newline)
                 .collect(Collectors.joining());
         if (values.isEmpty()) {
-            return text.substring(0, line) + comments + text.substring(end).replaceFirst("^\\h*(\r\n|\r|\n)?", "");
+            String rest = text.substring(end).replaceFirst("^\\h*(\r\n|\r|\n)?", "");
+            return replace(line, text.length() - rest.length(), comments);
         }
         String head = from < end && lineStart(from) == line
                 ? text.substring(line, from)
@@ -130,11 +129,11 @@ public final class SettingsText {
     }
 
     /** A file in braces, as templates write it. */
-    private String editJson(int index, String key, List<String> values) {
+    private byte[] editJson(int index, String key, List<String> values) {
         String entry = Json.text(key) + ": " + Json.text(values.size() == 1 ? values.get(0) : values);
         int last = entries.size() - 1;
         if (index < 0) {
-            return last < 0 ? text : replace(end(last), end(last), ", " + entry);
+            return last < 0 ? bytes : replace(end(last), end(last), ", " + entry);
         }
         if (!values.isEmpty()) {
             return replace(start(index), end(index), entry);
@@ -144,8 +143,25 @@ public final class SettingsText {
                 : replace(index == 0 ? start(0) : end(index - 1), end(index), "");
     }
 
-    private String replace(int from, int to, String with) {
-        return text.substring(0, from) + with + text.substring(to);
+    /** Copies the bytes around the replaced text, so that even those that are not UTF-8 stay. */
+    private byte[] replace(int from, int to, String with) {
+        if (with.indexOf(InputText.UNREADABLE) >= 0 && text.substring(from, to).indexOf(InputText.UNREADABLE) >= 0) {
+            throw new IllegalArgumentException("has a character that is not UTF-8 in a comment of this setting");
+        }
+        ByteArrayOutputStream edited = new ByteArrayOutputStream();
+        edited.write(bytes, 0, offset(from));
+        edited.writeBytes(with.getBytes(charset));
+        edited.write(bytes, offset(to), bytes.length - offset(to));
+        return edited.toByteArray();
+    }
+
+    /** Returns how many bytes come before this position of the text. */
+    private int offset(int position) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        charset.newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .decode(in, CharBuffer.allocate(position), true);
+        return in.position();
     }
 
     private int start(int entry) {

@@ -52,9 +52,9 @@ final class YamlFile {
     }
 
     /** Reads the settings of the file; empty, with a problem, if it is not readable YAML. */
-    static Optional<RawSettings> read(Path file, Optional<String> content, SettingErrors problems) {
+    static Optional<RawSettings> read(Path file, Optional<byte[]> content, SettingErrors problems) {
         YamlFile yaml = new YamlFile(file, problems);
-        return content.or(yaml::text).flatMap(yaml::root).flatMap(yaml::settings);
+        return yaml.text(content).flatMap(yaml::root).flatMap(yaml::settings);
     }
 
     /** The keys and values of a text, with their positions. Throws {@link IllegalArgumentException} if it is not such YAML. */
@@ -67,9 +67,10 @@ final class YamlFile {
                 .map(MappingNode.class::cast);
     }
 
-    private Optional<String> text() {
+    private Optional<String> text(Optional<byte[]> content) {
         try {
-            return Optional.of(InputText.read(file, MAX_BYTES));
+            return Optional.of(
+                    InputText.decode(content.isPresent() ? content.get() : InputText.bytes(file, MAX_BYTES)));
         } catch (IllegalArgumentException e) {
             return refuse(String.valueOf(e.getMessage()));
         } catch (NoSuchFileException e) {

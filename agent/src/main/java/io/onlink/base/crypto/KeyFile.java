@@ -142,7 +142,12 @@ public final class KeyFile {
 
     private Keyring parse(byte[] bytes) throws BadKeyFile {
         List<MeshKey> keys = new ArrayList<>();
-        List<String> lines = InputText.decode(bytes).lines().toList();
+        List<String> lines;
+        try {
+            lines = InputText.decode(bytes).lines().toList();
+        } catch (IllegalArgumentException e) {
+            throw bad(String.valueOf(e.getMessage()));
+        }
         for (int i = 0; i < lines.size(); i++) {
             String line = InputText.value(lines.get(i));
             if (!line.isEmpty() && !line.startsWith("#")) {

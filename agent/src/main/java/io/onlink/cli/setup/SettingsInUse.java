@@ -68,7 +68,7 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
     }
 
     private static Map<String, String> ofService() throws ExitException {
-        return (Files.exists(VARIABLES) ? HostFiles.read(VARIABLES) : "")
+        return (Files.exists(VARIABLES) ? HostFiles.readUtf8(VARIABLES) : "")
                 .lines()
                 .map(line -> line.split("=", 2))
                 .filter(parts -> parts.length == 2)

@@ -24,9 +24,23 @@ public final class HostFiles {
 
     private HostFiles() {}
 
+    /** Reads a file that a user may have saved for Onlink, such as settings, keys or a grant. See {@link InputText}. */
     public static String read(Path file) throws ExitException {
         try {
-            return InputText.read(file, MAX_BYTES);
+            return InputText.decode(bytes(file));
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config(file + " " + e.getMessage());
+        }
+    }
+
+    /** Reads a file of another program, or one that no user edits. No byte in it is an error. */
+    public static String readUtf8(Path file) throws ExitException {
+        return new String(bytes(file), StandardCharsets.UTF_8);
+    }
+
+    static byte[] bytes(Path file) throws ExitException {
+        try {
+            return InputText.bytes(file, MAX_BYTES);
         } catch (IOException e) {
             throw ExitException.config("cannot read " + file + ": " + IoErrors.text(e));
         } catch (IllegalArgumentException e) {
@@ -63,7 +77,7 @@ public final class HostFiles {
     }
 
     public static boolean has(Path file, String text) throws ExitException {
-        return Files.isReadable(file) && read(file).equals(text);
+        return Files.isReadable(file) && readUtf8(file).equals(text);
     }
 
     /** Writes a file that all users can read, unless it already has this text. Returns whether it was written. */

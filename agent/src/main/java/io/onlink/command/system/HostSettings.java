@@ -140,11 +140,16 @@ public final class HostSettings {
     }
 
     static boolean existIn(Path file) throws ExitException {
-        return !Files.notExists(file)
-                && !HostFiles.read(file)
-                        .lines()
-                        .map(String::strip)
-                        .allMatch(line -> line.isEmpty() || line.startsWith("#"));
+        try {
+            return !Files.notExists(file)
+                    && !InputText.decode(HostFiles.bytes(file))
+                            .lines()
+                            .map(String::strip)
+                            .allMatch(line -> line.isEmpty() || line.startsWith("#"));
+        } catch (IllegalArgumentException wrongEncoding) {
+            // The reader of settings names this fault, and 'onlink reset' must work in spite of it.
+            return true;
+        }
     }
 
     /** Validates the collected settings, and returns them as the agent will read them. Ignores an existing file. */

@@ -145,7 +145,7 @@ public final class Service {
         for (String unit : UNITS) {
             HostFiles.update(
                     UNIT_DIRECTORY.resolve(unit),
-                    HostFiles.read(home.resolve("deploy/systemd/" + unit)).replace("/opt/onlink/", home + "/"));
+                    HostFiles.readUtf8(home.resolve("deploy/systemd/" + unit)).replace("/opt/onlink/", home + "/"));
         }
         HostFiles.link(UNIT_DIRECTORY.resolve(ACCESS_LINK), Path.of("..", ACCESS_UNIT));
         Path command = Path.of("/usr/local/bin/onlink");
@@ -154,7 +154,7 @@ public final class Service {
         }
         Path protocol = Path.of("/etc/iproute2/rt_protos.d/onlink.conf");
         Undo.note("iproute2", "[ -e /usr/lib/onlink ] || rm -f " + protocol);
-        HostFiles.update(protocol, HostFiles.read(home.resolve("deploy/iproute2-onlink.conf")));
+        HostFiles.update(protocol, HostFiles.readUtf8(home.resolve("deploy/iproute2-onlink.conf")));
         Programs.run("systemctl", "daemon-reload").orThrow("install the service");
         out.println("installed the service " + NAME + " and " + command);
     }
@@ -244,7 +244,7 @@ public final class Service {
         Path variables = Path.of("/etc/default/onlink");
         boolean wanted = config.fastPath();
         for (String line :
-                Files.exists(variables) ? HostFiles.read(variables).lines().toList() : List.<String>of()) {
+                Files.exists(variables) ? HostFiles.readUtf8(variables).lines().toList() : List.<String>of()) {
             String[] parts = line.split("=", 2);
             if (parts.length == 2 && parts[0].strip().equals(Setting.FAST_PATH.variable())) {
                 wanted = parts[1].contains("true");

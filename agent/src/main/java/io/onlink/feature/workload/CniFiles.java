@@ -11,6 +11,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -96,7 +97,7 @@ public final class CniFiles {
 
     private static String read(Path file) {
         try {
-            return InputText.read(file, MAX_BYTES);
+            return new String(InputText.bytes(file, MAX_BYTES), StandardCharsets.UTF_8);
         } catch (IOException | IllegalArgumentException e) {
             return "";
         }

@@ -1,20 +1,26 @@
 package io.onlink.base.config;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Settings as people, templates, editors and wikis write them. Each has the same result as the plain form. */
 class InputTextTest {
+    private static final String SUBNET = "subnet: 10.42.1.0/24\r\n";
+
     @TempDir
     Path directory;
 
@@ -60,13 +66,45 @@ class InputTextTest {
         assertSame(file("subnet: 10.42.1.0/24\n" + written.translateEscapes() + "\n", UTF_8), plain);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void byteOrderMarkNamesTheEncoding(Charset charset) throws ConfigException {
+        assertSame(file("\ufeff" + SUBNET + "mtu: 1480 # \u4e0a\u0a97\r\n", charset), "mtu: 1480");
+        assertSame(file("\ufeff" + SUBNET + "mtu: 1480", charset), "mtu: 1480");
+    }
+
     @Test
-    void fileMayBeUtf8OrUtf16() throws ConfigException {
-        for (String mark : List.of("", "\ufeff")) {
-            for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-                assertSame(file(mark + "subnet: 10.42.1.0/24\r\nmtu: 1480\r\n", charset), "mtu: 1480");
-            }
-        }
+    void latin1InACommentIsHarmless() throws ConfigException {
+        assertSame(file("# \u00e9t\u00e9\n" + SUBNET + "mtu: 1480 # caf\u00e9\n", ISO_8859_1), "mtu: 1480");
+        assertSame(file("#\u00e9\n" + SUBNET + "# caf\u00e9\nmtu: 1480 # \u00f0", ISO_8859_1), "mtu: 1480");
+    }
+
+    /** PowerShell appends UTF-16 to any file, and a Linux shell appends UTF-8. The last rows have no mark. */
+    @ParameterizedTest
+    @CsvSource({
+        "UTF-8, false, UTF-16LE, mtu: 1480, 2",
+        "UTF-8, true, UTF-16BE, mtu: 1480, 2",
+        "UTF-8, false, UTF-16, mtu: 1480, 2",
+        "UTF-16LE, true, UTF-8, mtu: 1480, 2",
+        "UTF-16LE, true, UTF-8, mtu:  1480, 2",
+        "UTF-16BE, true, UTF-8, mtu: 1480, 2",
+        "UTF-16BE, true, UTF-8, mtu:  1480, 2",
+        "UTF-16LE, false, UTF-16LE, mtu: 1480, 1",
+        "UTF-16BE, false, UTF-16BE, mtu: 1480, 1"
+    })
+    void mixedOrUnmarkedEncodingIsNamed(Charset first, boolean marked, Charset second, String appended, int line)
+            throws ConfigException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        bytes.writeBytes(((marked ? "\ufeff" : "") + SUBNET).getBytes(first));
+        bytes.writeBytes((appended + "\r\n").getBytes(second));
+
+        assertThat(new Reading(directory).file(bytes.toByteArray()).problems())
+                .singleElement(STRING)
+                .contains("mixes UTF-8 and UTF-16", "line " + line, "save it as UTF-8", "(onlink.yaml)");
+        assertThatThrownBy(() -> ConfigReader.ofContent(directory, bytes.toByteArray(), Map.of()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("mixes UTF-8 and UTF-16");
+        assertSame(file(SUBNET + appended + "\r\n", UTF_8), "mtu: 1480");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.onlink.base.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +40,14 @@ class SettingsTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, false", "UTF-8, true", "windows-1252, false", "UTF-16LE, true", "UTF-16BE, false"})
+    @CsvSource({
+        "UTF-8, false",
+        "UTF-8, true",
+        "windows-1252, false",
+        "UTF-16LE, true",
+        "UTF-16BE, true",
+        "UTF-32LE, true"
+    })
     void encodingAndLineEndsStay(Charset charset, boolean marked) {
         String rest = "# \u201ccaf\u00e9\u201d \ud83d\ude00\u200b\r\nmtu: ";
         String mark = marked ? "\ufeff" : "";
@@ -49,6 +57,24 @@ class SettingsTextTest {
         bytes = SettingsText.with(bytes, "names", List.of("true"));
 
         assertThat(bytes).isEqualTo((mark + rest + "1400\r\nnames: true\r\n").getBytes(charset));
+    }
+
+    /** Each character stands for a byte: a byte-order mark, a Latin-1 letter, and a no-break space in UTF-8. */
+    @Test
+    void strayByteStaysBesideUtf8() {
+        String text = "\u00ef\u00bb\u00bfseed: c # \u00e9\nmtu:\u00c2\u00a0%s # \u00e9\n";
+
+        byte[] bytes = SettingsText.with(text.formatted("9").getBytes(ISO_8859_1), "mtu", List.of("1400"));
+
+        assertThat(bytes).isEqualTo(text.formatted("1400").getBytes(ISO_8859_1));
+    }
+
+    @Test
+    void strayByteInsideTheChangedListIsRefused() {
+        byte[] bytes = "seed:\n  - c # caf\u00e9\n  - d\n".getBytes(ISO_8859_1);
+
+        assertThatThrownBy(() -> SettingsText.with(bytes, "seed", List.of("a")))
+                .hasMessage("has a character that is not UTF-8 in a comment of this setting");
     }
 
     @Test

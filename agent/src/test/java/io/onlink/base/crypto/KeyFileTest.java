@@ -1,5 +1,6 @@
 package io.onlink.base.crypto;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,6 +12,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -62,6 +64,20 @@ class KeyFileTest {
                     ("\ufeff" + ONE + "\u00a0\r\n\u201c" + TWO + "\u201d\r\n").getBytes(charset));
             assertThat(file.read().keys()).containsExactly(MeshKey.parse(ONE), MeshKey.parse(TWO));
         }
+    }
+
+    @Test
+    void latin1InACommentIsHarmless() throws Exception {
+        KeyFile file = keyFile("");
+        Files.writeString(directory.resolve("key"), "# caf\u00e9\n" + ONE + "\n", ISO_8859_1);
+        assertThat(file.read().keys()).containsExactly(MeshKey.parse(ONE));
+    }
+
+    @Test
+    void keyAppendedInUtf16IsNamed() throws Exception {
+        KeyFile file = keyFile(ONE + "\n");
+        Files.writeString(directory.resolve("key"), TWO + "\r\n", UTF_16LE, StandardOpenOption.APPEND);
+        assertThatThrownBy(file::read).isInstanceOf(BadKeyFile.class).hasMessageContaining("mixes UTF-8 and UTF-16");
     }
 
     @Test

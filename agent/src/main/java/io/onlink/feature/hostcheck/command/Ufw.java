@@ -129,7 +129,7 @@ record Ufw(boolean limitsOutput) implements HostFirewall {
     @Override
     public boolean isOpen(Openings needed) throws ExitException {
         for (Family family : Family.values()) {
-            String text = Files.exists(rules(family)) ? HostFiles.read(rules(family)) : "";
+            String text = Files.exists(rules(family)) ? HostFiles.readUtf8(rules(family)) : "";
             String block = block(needed, family);
             if (block.isEmpty() ? text.contains(BEGIN) : !text.contains(block)) {
                 return false;

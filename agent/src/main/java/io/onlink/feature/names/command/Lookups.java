@@ -28,7 +28,7 @@ public final class Lookups {
         String resolver = Network.RESOLVER.toString();
         DnsAnswer own = DnsAnswer.ask(resolver, name, 2);
         Path file = Path.of("/etc/resolv.conf");
-        List<String> servers = (Files.exists(file) ? HostFiles.read(file) : "")
+        List<String> servers = (Files.exists(file) ? HostFiles.readUtf8(file) : "")
                 .lines()
                 .filter(line -> line.matches("nameserver\\s+[0-9a-fA-F.:]+\\s*"))
                 .map(line -> line.split("\\s+", -1)[1])

@@ -96,7 +96,7 @@ public final class ResolverService {
         }
         SettingsLock lock = SettingsLock.take(ResolverFiles.APPLIED, SettingsLock.PATIENCE, err);
         try (lock) {
-            String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.read(ResolverFiles.APPLIED) : "";
+            String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.readUtf8(ResolverFiles.APPLIED) : "";
             if (applied.equals(files.stamp())) {
                 control("start", err);
                 return;
@@ -124,7 +124,7 @@ public final class ResolverService {
 
     /** Returns whether {@code files} differ from dnsmasq's present files, but need no restart of dnsmasq. */
     public static boolean needsOnlyReload(ResolverFiles files) throws ExitException {
-        String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.read(ResolverFiles.APPLIED) : "";
+        String applied = Files.exists(ResolverFiles.APPLIED) ? HostFiles.readUtf8(ResolverFiles.APPLIED) : "";
         return applied.startsWith(files.settingsStamp()) && !applied.equals(files.stamp());
     }
 

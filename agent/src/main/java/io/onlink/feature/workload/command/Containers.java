@@ -73,7 +73,7 @@ public final class Containers {
         named(Running::usesResolver)
                 .forEach(names -> reasons.add("these containers would lose their name server: " + names
                         + "; create them again without " + Network.RESOLVER));
-        if (Files.exists(DOCKER_SETTINGS) && hasResolver(HostFiles.read(DOCKER_SETTINGS), "dns")) {
+        if (Files.exists(DOCKER_SETTINGS) && hasResolver(HostFiles.readUtf8(DOCKER_SETTINGS), "dns")) {
             reasons.add("Docker's containers would lose their name server; delete " + Network.RESOLVER + " from "
                     + DOCKER_SETTINGS + ", and restart Docker and its containers");
         }
@@ -85,14 +85,14 @@ public final class Containers {
         if (!DockerNetwork.runs() || !Runtimes.isConnected(ContainerRuntime.DOCKER)) {
             return Optional.empty();
         }
-        String settings = Files.exists(DOCKER_SETTINGS) ? HostFiles.read(DOCKER_SETTINGS) : "";
+        String settings = Files.exists(DOCKER_SETTINGS) ? HostFiles.readUtf8(DOCKER_SETTINGS) : "";
         Path file = Path.of("/etc/resolv.conf");
         // Docker uses the host's name servers only if its own settings have none.
         boolean throughHost = Tree.parse(settings.getBytes(StandardCharsets.UTF_8))
                         .list("dns")
                         .isEmpty()
                 && Files.exists(file)
-                && HostFiles.read(file)
+                && HostFiles.readUtf8(file)
                         .lines()
                         .anyMatch(line -> line.matches("nameserver\\s+(127\\.0\\.0\\.5[34]|169\\.254\\.114\\.53)\\s*"));
         if (throughHost || hasResolver(settings, "dns")) {

@@ -46,7 +46,7 @@ public final class PodmanNetwork {
     }
 
     private static String present() throws ExitException {
-        return Files.exists(ContainerRuntime.PODMAN_COPY) ? HostFiles.read(ContainerRuntime.PODMAN_COPY) : "";
+        return Files.exists(ContainerRuntime.PODMAN_COPY) ? HostFiles.readUtf8(ContainerRuntime.PODMAN_COPY) : "";
     }
 
     private static void write(String text, boolean create) throws ExitException {

@@ -57,7 +57,7 @@ record SshServer(List<String> settings) {
         for (String name : files) {
             Path file = Path.of(name.endsWith(".pub") ? name : name + ".pub");
             if (Files.exists(file)) {
-                SshKey.parse(HostFiles.read(file)).ifPresent(keys::add);
+                SshKey.parse(HostFiles.readUtf8(file)).ifPresent(keys::add);
             }
         }
         keys.sort(Comparator.comparingInt(key -> key.base64().length()));

@@ -29,11 +29,11 @@ record TemporaryKey(Path directory) implements AutoCloseable {
     }
 
     SshKey publicKey() throws ExitException {
-        return SshKey.parse(HostFiles.read(directory.resolve("key.pub"))).orElseThrow();
+        return SshKey.parse(HostFiles.readUtf8(directory.resolve("key.pub"))).orElseThrow();
     }
 
     String privateKey() throws ExitException {
-        return HostFiles.read(directory.resolve("key"));
+        return HostFiles.readUtf8(directory.resolve("key"));
     }
 
     @Override

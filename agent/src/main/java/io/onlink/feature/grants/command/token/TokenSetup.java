@@ -161,7 +161,7 @@ public final class TokenSetup {
             if (bytes.length > MAX_USER_DATA_BYTES) {
                 throw ExitException.config("the user data is longer than 1 MiB; give the output of 'token create'");
             }
-            return UserData.parse(new String(bytes, InputText.charset(bytes)));
+            return UserData.read(bytes);
         } catch (IOException e) {
             throw ExitException.config("cannot read the user data: " + IoErrors.text(e));
         }

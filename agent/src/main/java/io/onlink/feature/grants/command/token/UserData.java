@@ -1,5 +1,6 @@
 package io.onlink.feature.grants.command.token;
 
+import io.onlink.base.config.InputText;
 import io.onlink.base.error.ExitException;
 import io.onlink.feature.grants.TokenSummary;
 import java.io.IOException;
@@ -57,6 +58,20 @@ record UserData(String text, TokenSummary token, SshKey publicKey) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Decodes and parses user data. It refuses a byte that is not UTF-8, which the printed copy would lose. */
+    static UserData read(byte[] bytes) throws ExitException {
+        String text;
+        try {
+            text = InputText.verbatim(bytes);
+        } catch (IllegalArgumentException e) {
+            throw ExitException.config("the user data " + e.getMessage());
+        }
+        if (text.indexOf(InputText.UNREADABLE) >= 0) {
+            throw ExitException.config("the user data has a character that is not UTF-8; save it as UTF-8");
+        }
+        return parse(text);
     }
 
     /** Reads user data that {@link #create} has written, and that the user may have extended. */

@@ -82,7 +82,7 @@ public final class ContainersDaemon {
     /** Runs until the process is stopped. It fails unless the host has the setting {@code dns}. */
     public static int run() throws ExitException {
         String key = "domain=";
-        String domain = HostFiles.read(ResolverFiles.DIRECTORY.resolve("dnsmasq.conf"))
+        String domain = HostFiles.readUtf8(ResolverFiles.DIRECTORY.resolve("dnsmasq.conf"))
                 .lines()
                 .filter(line -> line.startsWith(key))
                 .findFirst()

@@ -97,7 +97,7 @@ final class DockerSource implements ContainerSource {
     @Override
     public boolean keepsContainers() {
         try {
-            return HostFiles.read(LIVE_RESTORE).strip().equals("true");
+            return HostFiles.readUtf8(LIVE_RESTORE).strip().equals("true");
         } catch (ExitException unknown) {
             return false;
         }

@@ -1,8 +1,12 @@
 package io.onlink.feature.grants.command.token;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.onlink.base.error.ExitException;
 import io.onlink.command.system.Programs;
 import io.onlink.feature.grants.TokenSummary;
 import java.io.IOException;
@@ -44,6 +48,21 @@ class UserDataTest {
     private Programs.Result run(String script, String ssh, String onlink) {
         return Programs.shell("ssh() { " + ssh + "; }; onlink() { " + onlink
                 + "; }; sleep() { echo \"slept $1\"; }; sync() { :; }; . " + root.resolve(script));
+    }
+
+    @Test
+    void additionsKeepTheirSpecialCharacters() throws ExitException {
+        String text = DATA.text() + "# caf\u00e9\u00a0\u200d\n";
+        assertThat(UserData.read(text.getBytes(UTF_8)).text()).isEqualTo(text);
+    }
+
+    @Test
+    void wrongEncodingIsNamed() {
+        assertThatThrownBy(() -> UserData.read(DATA.text().getBytes(UTF_16LE)))
+                .isInstanceOf(ExitException.class)
+                .hasMessageContaining("UTF-16 without a byte-order mark");
+        assertThatThrownBy(() -> UserData.read((DATA.text() + "# caf\u00e9\n").getBytes(ISO_8859_1)))
+                .hasMessage("the user data has a character that is not UTF-8; save it as UTF-8");
     }
 
     @Test
@@ -126,7 +145,7 @@ class UserDataTest {
     @Test
     void furtherInviterKeepsTheAdditionsOfTheUser() throws Exception {
         String own = "  - docker compose up -d # caf\u00e9\n";
-        UserData saved = UserData.parse("\uFEFF" + (DATA.text() + own).replace("\n", "\r\n"));
+        UserData saved = UserData.read(("\uFEFF" + (DATA.text() + own).replace("\n", "\r\n")).getBytes(UTF_16LE));
 
         UserData both = saved.with(inviter("b", 2)).with(inviter("a", 3));
 
