@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
-import io.onlink.cli.ModelMesh.Member;
-import io.onlink.cli.ModelMesh.Result;
+import io.onlink.cli.FakeAgent.Member;
+import io.onlink.cli.FakeAgent.Result;
 import io.onlink.cli.admin.Invitation;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.NodeName;
@@ -57,14 +57,14 @@ class GrantLifeTest {
         }
     }
 
-    private ModelMesh mesh;
+    private FakeAgent mesh;
     private final List<Printed> printed = new ArrayList<>();
     private final Map<String, NodeKey> keys = new HashMap<>();
     private final StringBuilder story = new StringBuilder();
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        mesh = new ModelMesh(directory);
+        mesh = new FakeAgent(directory);
     }
 
     @AfterEach
@@ -376,7 +376,7 @@ class GrantLifeTest {
     void olderFormOfInviteLetsAHostChooseAnySubnetAndWarns() {
         Result result = run("invite --authority=" + mesh.authority + " --node-ip=192.0.2.7 --node-name=x");
 
-        assertThat(note(result, "x", address(1)).orElseThrow().prefix()).hasToString(ModelMesh.OVERLAY);
+        assertThat(note(result, "x", address(1)).orElseThrow().prefix()).hasToString(FakeAgent.OVERLAY);
         assertThat(result.err()).contains("this grant covers the subnets of all hosts");
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
-import io.onlink.cli.ModelMesh.Result;
+import io.onlink.cli.FakeAgent.Result;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
@@ -34,14 +34,14 @@ class TokenCommandsTest {
     private final String realHome = System.getProperty("user.home");
     private Path home;
     private Path keys;
-    private ModelMesh mesh;
+    private FakeAgent mesh;
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         home = directory;
         keys = Files.createDirectory(home.resolve(".ssh")).resolve("authorized_keys");
         System.setProperty("user.home", home.toString());
-        mesh = new ModelMesh(directory);
+        mesh = new FakeAgent(directory);
     }
 
     @AfterEach
@@ -248,7 +248,7 @@ class TokenCommandsTest {
                 .key();
         assertThat(mesh.run("token list").out()).doesNotContain("full");
 
-        mesh.members.put("web-0a1b2c3d", new ModelMesh.Member("web-0a1b2c3d", key, address, pool, true, true));
+        mesh.members.put("web-0a1b2c3d", new FakeAgent.Member("web-0a1b2c3d", key, address, pool, true, true));
 
         assertThat(mesh.run("token list").out()).contains("its pool is full");
     }

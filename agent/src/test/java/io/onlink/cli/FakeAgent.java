@@ -53,7 +53,7 @@ import java.util.stream.Stream;
  * This class stands in for the agent on the authority's host "a", and for the members that this agent knows. It answers
  * on the control socket and writes the state files, so that tests can run the real commands against it.
  */
-final class ModelMesh implements AutoCloseable {
+final class FakeAgent implements AutoCloseable {
     static final String OVERLAY = "10.50.0.0/16";
 
     /** A member is live, or else it is gone and expected back. */
@@ -99,7 +99,7 @@ final class ModelMesh implements AutoCloseable {
     private final Prefix ownSubnet;
     private String transcript = "";
 
-    ModelMesh(Path directory) throws IOException {
+    FakeAgent(Path directory) throws IOException {
         this.directory = directory;
         this.authority = directory.resolve("authority");
         this.state = StateDirectory.of(directory.resolve("state"));
