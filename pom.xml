@@ -217,6 +217,14 @@
             <forkCount>4</forkCount>
             <!-- Starts the longest tests early: those in the package monitoring, lab.Writing* and lab.Tunnel*. -->
             <runOrder>reversealphabetical</runOrder>
+            <!-- Only tests that ask for it with @Execution run concurrently within a fork. -->
+            <properties>
+              <configurationParameters>
+                junit.jupiter.execution.parallel.enabled=true
+                junit.jupiter.execution.parallel.config.strategy=fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism=12
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>

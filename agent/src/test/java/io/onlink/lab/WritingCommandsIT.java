@@ -12,16 +12,22 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A command that changes something ends with 0 only if the state that the user asked for exists. The resource {@code
+ * A command that changes something exits with status 0 only if the state that the user asked for exists. The resource {@code
  * writing-commands.txt} has the cases, and explains its columns. They run as real commands against real agents.
  */
 class WritingCommandsIT {
@@ -44,21 +50,17 @@ class WritingCommandsIT {
             "status",
             "token list");
 
-    private static final String HOSTS = "abc";
+    private static final List<String> HOSTS = List.of("a", "b", "c");
 
-    /** This script gives a host a copy of /etc, with another home for root and without the machine's own secrets. */
-    private static final String CREATE = """
-            mkdir -p "$0"/run "$0"/lib/root "$0"/../work && cp -a /etc "$0" && cd "$0"/etc &&
-            rm -rf onlink ssh containers && mkdir ssh &&
-            sed -i '/^root:/s,[^:]*:[^:]*$,/var/lib/root:/bin/sh,' passwd""";
+    /** This counter gives the namespaces of concurrent stories different names. */
+    private static final AtomicInteger STARTED = new AtomicInteger();
 
-    /** This script runs a line of the table on a host. It hides the machine's systemd, Docker and Podman. */
-    private static final String ENTER = """
-            mount --bind "$0"/etc /etc && mount --bind "$0"/run /run && mount --bind "$0"/lib /var/lib &&
-            { [ ! -e /usr/bin/podman ] || mount --bind /dev/null /usr/bin/podman; } &&
-            hostname "$1" && cd "$0"/../work &&
-            exec env -i PATH="$2:/usr/sbin:/usr/bin:/sbin:/bin" bash -o pipefail -c "$3"
-            """;
+    /** A command prints one of these texts when it refuses its arguments. */
+    private static final Pattern PARSER_ERROR = Pattern.compile("given (twice|2 times)|not expected|no such flag"
+            + "|did you mean --| is missing|give (a|one|the) |only one URL|no valid HOST");
+
+    /** The shell would only split such a line into words, and remove the quotes. */
+    private static final Pattern PLAIN_COMMAND = Pattern.compile("onlink( [\\w.,/:=-]+| '[^' ]*')+");
 
     private record Row(String host, String kind, String status, String line, String text) {
         static Row parse(String row) {
@@ -71,6 +73,19 @@ class WritingCommandsIT {
         boolean tests(String command) {
             return (line + " ").startsWith("onlink " + command + " ", line.lastIndexOf("onlink "));
         }
+
+        /** A row needs no JVM of its own if it only tests the parser, or if it polls the agent's socket. */
+        boolean runsInProcess() {
+            return PLAIN_COMMAND.matcher(line).matches()
+                    && (kind.equals("await") || PARSER_ERROR.matcher(text).find());
+        }
+
+        List<String> arguments() {
+            return Stream.of(line.split(" "))
+                    .skip(1)
+                    .map(word -> word.replace("'", ""))
+                    .toList();
+        }
     }
 
     private record Story(String title, List<Row> rows) {
@@ -80,6 +95,7 @@ class WritingCommandsIT {
         }
     }
 
+    private final Map<String, ShellHost> hosts = new HashMap<>();
     private final Map<String, Process> agents = new HashMap<>();
 
     static List<Story> stories() throws IOException {
@@ -113,63 +129,71 @@ class WritingCommandsIT {
         assertThat(commands).containsAll(CHANGE_NOTHING);
     }
 
+    /** The stories run concurrently, because they spend most of their time waiting for the product's timers. */
     @Tag("netns")
     @Timeout(900)
+    @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("stories")
     void statusSaysWhetherTheJobIsDone(Story story, @TempDir Path work) throws Exception {
         SoftAssertions softly = new SoftAssertions();
-        try (Netns net = new Netns("cc" + ProcessHandle.current().pid() % 100_000, HOSTS.length(), work)) {
+        String tag = "cc" + ProcessHandle.current().pid() % 100_000 + "-" + STARTED.incrementAndGet();
+        try (Netns net = new Netns(tag, HOSTS.size(), work)) {
             net.joinTunnels();
-            for (int host = 1; host <= HOSTS.length(); host++) {
-                Netns.run("sh", "-c", CREATE, net.dir(host).toString());
+            for (String name : HOSTS) {
+                hosts.put(name, new ShellHost(net, HOSTS.indexOf(name) + 1, name));
             }
             for (Row row : story.rows) {
-                play(net, row, softly);
+                try {
+                    play(row, softly);
+                } catch (Exception | AssertionError e) {
+                    softly.fail("the story ends at " + row, e);
+                    break;
+                }
             }
         } finally {
             softly.assertAll();
         }
     }
 
-    private void play(Netns net, Row row, SoftAssertions softly) throws Exception {
+    private void play(Row row, SoftAssertions softly) throws Exception {
         if (row.status.equals("-")) {
             return;
         }
         switch (row.kind) {
-            case "start" -> agents.put(row.host, net.start(number(row), command(net, row, "exec " + row.line)));
+            case "start" -> agents.put(row.host, hosts.get(row.host).start(row.line));
             case "stop" -> {
                 agents.get(row.host).destroy();
                 Netns.awaitEnd(agents.get(row.host), Integer.parseInt(row.status));
             }
-            case "await" ->
-                await(row.toString())
-                        .untilAsserted(() -> assertThat(run(net, row)).matches(expected(row)));
-            case "given" -> assertThat(run(net, row)).as(row.toString()).matches(expected(row));
+            case "await" -> awaitResult(row);
+            case "given" -> assertThat(run(row)).matches(expected(row));
             default -> {
                 if (row.kind.equals("repeat")) {
-                    softly.assertThat(run(net, row)).as("first run of " + row).startsWith("0: ");
+                    softly.assertThat(run(row)).as("first run of " + row).startsWith("0: ");
                 }
-                softly.assertThat(run(net, row)).as(row.toString()).matches(expected(row));
+                softly.assertThat(run(row)).as(row.toString()).matches(expected(row));
             }
         }
+    }
+
+    private void awaitResult(Row row) {
+        // Awaitility would replace the JVM's handler of uncaught exceptions, which all stories share.
+        ConditionFactory wait = await().dontCatchUncaughtExceptions();
+        if (!row.runsInProcess()) {
+            // Each attempt starts a JVM, so the first one waits until the agent has an address in the mesh.
+            wait.untilAsserted(() ->
+                    assertThat(hosts.get(row.host).runInProcess(List.of("ip"))).startsWith("0: "));
+        }
+        wait.untilAsserted(() -> assertThat(run(row)).matches(expected(row)));
     }
 
     private static String expected(Row row) {
         return "(?s)" + row.status + ": .*" + row.text + ".*";
     }
 
-    private static String run(Netns net, Row row) throws IOException {
-        return net.ended(number(row), command(net, row, row.line));
-    }
-
-    private static int number(Row row) {
-        return HOSTS.indexOf(row.host) + 1;
-    }
-
-    private static String[] command(Netns net, Row row, String line) {
-        String files = net.dir(number(row)).toString();
-        String bin = Path.of(Netns.LAUNCHER).getParent().toString();
-        return new String[] {"unshare", "--mount", "--uts", "sh", "-c", ENTER, files, row.host, bin, line};
+    private String run(Row row) throws Exception {
+        ShellHost host = hosts.get(row.host);
+        return row.runsInProcess() ? host.runInProcess(row.arguments()) : host.run(row.line);
     }
 }
