@@ -323,7 +323,8 @@ public final class ControlApi implements AutoCloseable {
                 (file.isEmpty() ? "" : Path.of(file).toAbsolutePath()) + "\n"
                         + config.effective().stream()
                                 .filter(line -> !line.isDefault())
-                                .map(line -> line.setting().key() + "\t" + Problem.printable(line.origin()) + "\t"
+                                .map(line -> line.setting().key() + "\t"
+                                        + Problem.printable(line.origin().text()) + "\t"
                                         + Problem.printable(line.value()) + "\n")
                                 .collect(Collectors.joining()));
     }

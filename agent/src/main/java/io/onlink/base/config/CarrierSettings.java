@@ -87,7 +87,7 @@ public record CarrierSettings(
             values.problem(Setting.PMTUDISC, "must be true with a fixed ttl; remove one of them");
         }
         boolean given = Stream.of(Setting.TTL, Setting.TOS, Setting.PMTUDISC)
-                .anyMatch(setting -> !values.origin(setting).equals(RawSettings.DEFAULT));
+                .anyMatch(setting -> !values.origin(setting).equals(Origin.DEFAULT));
         return new CarrierSettings(
                 values.one(Setting.DIRECT, text -> ValueParser.choice(Direct.class, text), Direct.OFF),
                 values.one(Setting.UDP, text -> ValueParser.choice(Udp.class, text), Udp.AUTO),

@@ -304,22 +304,22 @@ public record Config(
      *
      * @param setting the setting
      * @param value several are separated by commas
-     * @param origin its source, as in {@link SettingError}
+     * @param origin its source
      */
-    public record Effective(Setting setting, String value, String origin) {
+    public record Effective(Setting setting, String value, Origin origin) {
         /** Whether it was not given by flag, environment or file. */
         public boolean isDefault() {
-            return origin.equals(RawSettings.DEFAULT);
+            return origin.kind() == Origin.Kind.DEFAULT;
         }
 
         /** Whether it comes from a flag or the environment, so that the file has no effect on it. */
         public boolean overridesFile() {
-            return isFlag() || origin.startsWith("environment ");
+            return isFlag() || origin.kind() == Origin.Kind.VARIABLE || origin.kind() == Origin.Kind.SERVICE_VARIABLE;
         }
 
         /** Whether it comes from the command line. */
         public boolean isFlag() {
-            return origin.startsWith("flag --");
+            return origin.kind() == Origin.Kind.FLAG;
         }
 
         /** The values as environment variables. */

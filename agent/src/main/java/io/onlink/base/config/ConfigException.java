@@ -39,7 +39,8 @@ public final class ConfigException extends Exception {
         return new ConfigException(
                 problems.stream()
                         .map(one -> keys.contains(one.setting())
-                                ? new SettingError(one.setting(), RawSettings.DEFAULT, one.text())
+                                ? new SettingError(
+                                        one.setting(), Origin.DEFAULT.text(), one.text(), one.isUnknownFlag())
                                 : one)
                         .toList(),
                 advice);

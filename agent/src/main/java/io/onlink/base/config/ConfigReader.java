@@ -98,7 +98,7 @@ public final class ConfigReader {
         if (anySubnet
                 && settings.of(Setting.SUBNET).stream()
                         .allMatch(all -> all.get(0).text().isEmpty())) {
-            settings.add(Setting.SUBNET, "10.42.1.0/24", "example");
+            settings.add(Setting.SUBNET, "10.42.1.0/24", Origin.EXAMPLE);
         }
         addHostName(settings, problems);
         settings.addMissing(RawSettings.defaults());
@@ -108,7 +108,7 @@ public final class ConfigReader {
             problems.throwIfAny(fileRead ? missingLines(config) : "");
         } else if (!values.valid(Setting.ALLOW)) {
             RawSettings closed = new RawSettings();
-            closed.add(Setting.ALLOW, "none", RawSettings.DEFAULT);
+            closed.add(Setting.ALLOW, "none", Origin.DEFAULT);
             closed.addMissing(settings);
             return config(new Values(closed, problems), true);
         }
@@ -162,7 +162,7 @@ public final class ConfigReader {
     /** Adds the settings of the file; returns false if there is one that cannot be read. */
     private boolean addFile(RawSettings settings, SettingErrors problems) {
         if (settings.of(Setting.CONFIG).isEmpty() && Files.exists(defaultFile)) {
-            settings.add(Setting.CONFIG, defaultFile.toString(), RawSettings.DEFAULT);
+            settings.add(Setting.CONFIG, defaultFile.toString(), Origin.DEFAULT);
         }
         Values values = new Values(settings, problems);
         Optional<Path> file = values.one(Setting.CONFIG, text -> Optional.of(ValueParser.path(text)), Optional.empty());
@@ -184,13 +184,13 @@ public final class ConfigReader {
                 problem = "the host name '" + name + "' has " + name.length()
                         + " characters, but a node name has at most " + ValueParser.MAX_NODE_NAME;
             } else {
-                settings.add(Setting.NODE_NAME, name, RawSettings.DEFAULT);
+                settings.add(Setting.NODE_NAME, name, Origin.DEFAULT);
                 return;
             }
         } catch (IOException e) {
             problem = hostNameFile + " cannot be read";
         }
-        problems.add(Setting.NODE_NAME.key(), RawSettings.DEFAULT, problem + "; set --node-name");
+        problems.add(Setting.NODE_NAME.key(), Origin.DEFAULT, problem + "; set --node-name");
     }
 
     /** Replaces each invalid value by a default, so that all problems are found. */

@@ -116,7 +116,7 @@ final class CrossChecks {
     }
 
     private void checkAuto(PrefixLengths lengths) {
-        if (values.origin(Setting.OVERLAY_CIDR).equals(RawSettings.DEFAULT)) {
+        if (values.origin(Setting.OVERLAY_CIDR).equals(Origin.DEFAULT)) {
             values.problem(
                     Setting.SUBNET,
                     "auto needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
@@ -225,7 +225,7 @@ final class CrossChecks {
     }
 
     private void checkOwnOverlay(Setting setting, boolean on, String affected) {
-        if (on && values.origin(Setting.OVERLAY_CIDR).equals(RawSettings.DEFAULT)) {
+        if (on && values.origin(Setting.OVERLAY_CIDR).equals(Origin.DEFAULT)) {
             values.problem(
                     setting,
                     "needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
@@ -319,7 +319,7 @@ final class CrossChecks {
                     Setting.ACCEPT_KEYS,
                     "cannot be used with kubernetes: new nodes would get the old key from the Secret; change the key there");
         }
-        if (config.insecure() && !values.origin(Setting.KEY_FILE).equals(RawSettings.DEFAULT)) {
+        if (config.insecure() && !values.origin(Setting.KEY_FILE).equals(Origin.DEFAULT)) {
             values.problem(Setting.INSECURE, "and key-file are both set; remove one of them");
         }
     }

@@ -29,7 +29,7 @@ final class Environment {
     }
 
     private static void add(String name, String value, RawSettings settings, SettingErrors problems) {
-        String origin = "environment " + name;
+        Origin origin = Origin.variable(name);
         Optional<Setting> setting = Arrays.stream(Setting.values())
                 .filter(s -> s.variable().equals(name))
                 .findFirst();

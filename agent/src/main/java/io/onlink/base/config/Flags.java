@@ -77,7 +77,8 @@ public final class Flags {
         } else if (setting.isEmpty()) {
             List<String> known = allowed.stream().map(Setting::flag).toList();
             String longName = name.startsWith("--") ? name : "-" + name;
-            problems.add(withoutDashes(name), "flag " + name, UNKNOWN + Suggestions.suggest(longName, known));
+            String text = UNKNOWN + Suggestions.suggest(longName, known);
+            problems.add(new SettingError(withoutDashes(name), Origin.flag(name).text(), text, true));
         } else if (value.isEmpty()) {
             problems.add(setting.get().key(), origin(setting.get()), "has no value");
         } else {
@@ -91,8 +92,8 @@ public final class Flags {
         String given = "--" + error.setting();
         String letter = SHORT.getOrDefault(given, given);
         String similar = Suggestions.suggest(known.contains(letter) ? letter : given, known);
-        return error.text().startsWith(UNKNOWN) && !similar.isEmpty()
-                ? new SettingError(error.setting(), error.origin(), UNKNOWN + similar)
+        return error.isUnknownFlag() && !similar.isEmpty()
+                ? new SettingError(error.setting(), error.origin(), UNKNOWN + similar, true)
                 : error;
     }
 
@@ -112,7 +113,7 @@ public final class Flags {
         return key.isEmpty() ? name : key;
     }
 
-    private static String origin(Setting setting) {
-        return "flag " + setting.flag();
+    private static Origin origin(Setting setting) {
+        return Origin.flag(setting.flag());
     }
 }

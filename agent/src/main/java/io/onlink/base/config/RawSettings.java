@@ -12,12 +12,8 @@ final class RawSettings {
      * A value and its source.
      *
      * @param text in the form that {@link ValueParser#plain} returns; may be empty
-     * @param origin as in {@link SettingError}
      */
-    record Text(String text, String origin) {}
-
-    /** The origin of defaults. */
-    static final String DEFAULT = "default";
+    record Text(String text, Origin origin) {}
 
     private final Map<Setting, List<Text>> texts = new EnumMap<>(Setting.class);
 
@@ -25,13 +21,13 @@ final class RawSettings {
     static RawSettings defaults() {
         RawSettings settings = new RawSettings();
         for (Setting setting : Setting.values()) {
-            setting.defaultValues().forEach(text -> settings.add(setting, text, DEFAULT));
+            setting.defaultValues().forEach(text -> settings.add(setting, text, Origin.DEFAULT));
         }
         return settings;
     }
 
     /** Adds a value, or several if the setting is repeatable. */
-    void add(Setting setting, String text, String origin) {
+    void add(Setting setting, String text, Origin origin) {
         List<String> values = setting.repeatable() ? InputText.values(text) : List.of(InputText.value(text));
         // An empty list is kept as an empty text, so that its origin is known.
         Stream<Text> more = (values.isEmpty() ? List.of("") : values)

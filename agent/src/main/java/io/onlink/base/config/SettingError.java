@@ -9,8 +9,9 @@ import java.util.regex.Pattern;
  * @param origin where it came from: {@code flag --mtu}, {@code environment ONLINK_MTU}, {@code
  *     /etc/onlink/onlink.yaml line 7} or {@code default}
  * @param text the cause and what to do
+ * @param isUnknownFlag whether the problem is a flag that the command does not have
  */
-public record SettingError(String setting, String origin, String text) {
+public record SettingError(String setting, String origin, String text, boolean isUnknownFlag) {
     /** A longer part, in characters, loses its middle: the end says what is wrong. */
     private static final int MAX_LENGTH = 300;
 
@@ -34,6 +35,6 @@ public record SettingError(String setting, String origin, String text) {
 
     @Override
     public String toString() {
-        return setting + ": " + text + (origin.equals(RawSettings.DEFAULT) ? "" : " (" + origin + ")");
+        return setting + ": " + text + (origin.equals(Origin.DEFAULT.text()) ? "" : " (" + origin + ")");
     }
 }

@@ -11,7 +11,11 @@ final class SettingErrors {
     private final List<SettingError> found = new ArrayList<>();
 
     void add(String setting, String origin, String text) {
-        add(new SettingError(setting, origin, text));
+        add(new SettingError(setting, origin, text, false));
+    }
+
+    void add(String setting, Origin origin, String text) {
+        add(setting, origin.text(), text);
     }
 
     void add(SettingError problem) {

@@ -16,9 +16,8 @@ final class Values {
      * A value and its source.
      *
      * @param value the parsed value
-     * @param origin as in {@link SettingError}
      */
-    record Located<T>(T value, String origin) {}
+    record Located<T>(T value, Origin origin) {}
 
     private final RawSettings settings;
     private final SettingErrors problems;
@@ -95,7 +94,7 @@ final class Values {
         problem(setting, origin(setting), text);
     }
 
-    void problem(Setting setting, String origin, String text) {
+    void problem(Setting setting, Origin origin, String text) {
         invalid.add(setting);
         problems.add(setting.key(), origin, text);
     }
@@ -119,9 +118,9 @@ final class Values {
         return !texts(setting).isEmpty();
     }
 
-    String origin(Setting setting) {
+    Origin origin(Setting setting) {
         List<RawSettings.Text> texts = texts(setting);
-        return texts.isEmpty() ? RawSettings.DEFAULT : texts.get(0).origin();
+        return texts.isEmpty() ? Origin.DEFAULT : texts.get(0).origin();
     }
 
     List<Effective> effective() {

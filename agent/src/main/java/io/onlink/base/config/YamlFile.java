@@ -153,10 +153,10 @@ final class YamlFile {
             problems.add("config", at(root.get()), "is not a list of 'key: value' lines");
             return Optional.empty();
         }
-        Map<String, String> seen = new HashMap<>();
+        Map<String, Origin> seen = new HashMap<>();
         for (NodeTuple tuple : mapping.getValue()) {
             String key = tuple.getKeyNode() instanceof ScalarNode scalar ? scalar.getValue() : "";
-            String first = seen.putIfAbsent(key, at(tuple.getKeyNode()));
+            Origin first = seen.putIfAbsent(key, at(tuple.getKeyNode()));
             if (first != null) {
                 problems.add(key, at(tuple.getKeyNode()), "is already set at " + first);
             } else {
@@ -219,11 +219,11 @@ final class YamlFile {
         return Optional.empty();
     }
 
-    private String at(Node node) {
+    private Origin at(Node node) {
         return at(node.getStartMark());
     }
 
-    private String at(Optional<Mark> mark) {
-        return file + mark.map(m -> " line " + (m.getLine() + 1)).orElse("");
+    private Origin at(Optional<Mark> mark) {
+        return Origin.file(file + mark.map(m -> " line " + (m.getLine() + 1)).orElse(""));
     }
 }

@@ -78,7 +78,10 @@ public final class HostCommands {
         Map<String, Object> settings = new LinkedHashMap<>();
         for (Config.Effective line : config.effective()) {
             if (only.orElse(line.setting()) == line.setting()) {
-                settings.put(line.setting().key(), Json.object("value", line.value(), "source", line.origin()));
+                settings.put(
+                        line.setting().key(),
+                        Json.object(
+                                "value", line.value(), "source", line.origin().text()));
                 if (!call.wantsJson()) {
                     call.out().println(only.isPresent() ? line.value() : line);
                 }

@@ -3,6 +3,7 @@ package io.onlink.cli.query;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Listen;
+import io.onlink.base.config.Origin;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ip;
@@ -454,7 +455,7 @@ public final class DoctorChecks {
                     UnreachablePrefixes.expected(config, dump, nodeIp.orElseThrow(), NameServers.of(Path.of("/")));
             // Without a subnet in the settings, the reader has put in an example.
             boolean example =
-                    config.effective().stream().anyMatch(one -> one.origin().equals("example"));
+                    config.effective().stream().anyMatch(one -> one.origin().kind() == Origin.Kind.EXAMPLE);
             overlaps.hidden(unreachable, example ? List.of() : overlaps.bridged(dump), List.of()).stream()
                     .filter(problem -> !problem.isNote())
                     .forEach(problems::add);

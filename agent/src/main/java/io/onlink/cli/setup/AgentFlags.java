@@ -2,6 +2,7 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.Origin;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.command.client.Answers;
@@ -39,12 +40,13 @@ record AgentFlags(Answers.Settings running) {
             for (Config.Effective old : running.lines()) {
                 if (old.setting() == setting && change.getValue().isEmpty() && !old.isFlag()) {
                     throw ExitException.config(setting.key() + ": the agent has this setting from "
-                            + Problem.printable(old.origin()) + "; remove it there, and restart the agent");
+                            + Problem.printable(old.origin().text()) + "; remove it there, and restart the agent");
                 }
             }
             lines.removeIf(old -> old.setting() == setting);
             if (!change.getValue().isEmpty()) {
-                lines.add(new Config.Effective(setting, String.join(",", change.getValue()), "flag " + setting.flag()));
+                lines.add(new Config.Effective(
+                        setting, String.join(",", change.getValue()), Origin.flag(setting.flag())));
             }
         }
         return new AgentFlags(new Answers.Settings(Optional.empty(), lines));

@@ -3,6 +3,7 @@ package io.onlink.cli.setup;
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.Origin;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.command.call.Invocation;
@@ -45,7 +46,9 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
                     .ifPresent(value -> overrides.add(new Config.Effective(
                             setting,
                             value,
-                            "environment " + setting.variable() + (installed ? " in " + VARIABLES : ""))));
+                            installed
+                                    ? Origin.serviceVariable(setting.variable(), VARIABLES)
+                                    : Origin.variable(setting.variable()))));
         }
         return new SettingsInUse(
                 running.isEmpty() ? Optional.empty() : Optional.of(running.get().config(file)), overrides, service);
@@ -64,7 +67,7 @@ record SettingsInUse(Optional<Config> running, List<Config.Effective> overrides,
     /** The overrides as variables. A running agent keeps the environment of its process when it starts again. */
     Map<String, String> environment() {
         return Config.Effective.variables(overrides.stream()
-                .filter(line -> running.isEmpty() || !line.origin().endsWith(VARIABLES.toString())));
+                .filter(line -> running.isEmpty() || line.origin().kind() != Origin.Kind.SERVICE_VARIABLE));
     }
 
     private static Map<String, String> ofService() throws ExitException {

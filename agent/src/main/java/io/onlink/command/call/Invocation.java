@@ -75,7 +75,7 @@ public record Invocation(
     public void refuseSecondValues() throws ExitException {
         for (Option option : command.options()) {
             List<String> values = values(option);
-            boolean single = option.name().startsWith("--") && !option.isRepeatable();
+            boolean single = option.name().startsWith("--") && !option.repeatable();
             if (single && Set.copyOf(values).size() > 1) {
                 // The message leaves out the values, because the URL of a webhook can be a secret.
                 throw new ExitException(

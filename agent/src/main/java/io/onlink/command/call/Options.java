@@ -72,9 +72,9 @@ public final class Options {
     public static final Option NEW_PUBLIC_IP =
             optional("--public-ip", "ADDRESS", "The public-ip of the new host. Only a grant needs it.");
     public static final Option NEW_SUBNET =
-            optional("--subnet", "PREFIX", "The subnet of the new host." + Option.REPEATABLE);
+            optional("--subnet", "PREFIX", "The subnet of the new host.").repeated();
     public static final Option NEW_LAN =
-            optional("--lan", "PREFIX", "A LAN that the new host offers." + Option.REPEATABLE);
+            optional("--lan", "PREFIX", "A LAN that the new host offers.").repeated();
     public static final Option SIGNER = optional(
             "--authority",
             "DIR",
@@ -85,7 +85,8 @@ public final class Options {
     public static final Option EXPIRES =
             optional("--expires", "DAYS", "How long the token works: 1 to 9999 days, or never.\nDefault: 365.");
     public static final Option POOL = optional(
-            "--subnet", "PREFIX", "With grants, the pool of the group." + Option.REPEATABLE + "\nDefault: 32 subnets.");
+                    "--subnet", "PREFIX", "With grants, the pool of the group.\nDefault: 32 subnets.")
+            .repeated();
     public static final Option INVITER_AT = optional(
             "--address", "HOST[:PORT]", "Where new hosts reach this host's sshd.\nDefault: the node IP, sshd's port.");
     public static final Option UNCHECKED = optional("--force", "", "Do not check that the token works here.");
@@ -93,9 +94,10 @@ public final class Options {
 
     public static final Option DIR = required("", "DIR", "The directory of authority.key and authority.pub.");
     public static final Option NAME = required("--name", "NAME", "The node's name.");
-    public static final Option IPS = required("--node-ip", "ADDRESS", "A node IP that it may use." + Option.REPEATABLE);
+    public static final Option IPS =
+            required("--node-ip", "ADDRESS", "A node IP that it may use.").repeated();
     public static final Option SUBNETS =
-            required("--subnet", "PREFIX", "A prefix for its subnets." + Option.REPEATABLE);
+            required("--subnet", "PREFIX", "A prefix for its subnets.").repeated();
     public static final Option NODE_KEY =
             optional("--node-key", "FINGERPRINT", "The only node key that may use it, as 'onlink key list' shows it.");
     public static final Option APPROVER = optional(

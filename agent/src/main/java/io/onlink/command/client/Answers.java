@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.InputText;
+import io.onlink.base.config.Origin;
 import io.onlink.base.config.Scope;
 import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
@@ -42,7 +43,8 @@ public final class Answers {
                             .skip(1)
                             .map(line -> checked(line, ".*\t.*\t.*").split("\t", 3))
                             .flatMap(parts -> Setting.ofKey(parts[0]).stream()
-                                    .map(setting -> new Config.Effective(setting, parts[2], parts[1])))
+                                    .map(setting ->
+                                            new Config.Effective(setting, parts[2], Origin.parse(setting, parts[1]))))
                             .toList());
         }
 

@@ -217,7 +217,7 @@ public final class HostSettings {
     public void write(Config config) throws ExitException {
         StringBuilder text = new StringBuilder(HEAD);
         for (Effective line : config.effective()) {
-            if (line.origin().startsWith("flag") && line.setting() != Setting.CONFIG) {
+            if (line.isFlag() && line.setting() != Setting.CONFIG) {
                 List<String> values =
                         line.setting().repeatable() ? List.of(line.value().split(",", -1)) : List.of(line.value());
                 text.append("\n# ").append(comment(line.setting())).append('\n');

@@ -59,7 +59,12 @@ public record TokenSummary(String id, String group, Optional<Instant> expiry) {
         if (!hasExpired(now.plus(WARNING))) {
             return Optional.empty();
         }
-        return Optional.of(needsSuccessor((hasExpired(now) ? "expired on " : "expires on ") + expiryDay()));
+        return Optional.of(needsSuccessor(expiryState(now)));
+    }
+
+    /** Returns words such as "expired on 2020-06-01". */
+    public String expiryState(Instant now) {
+        return (hasExpired(now) ? "expired on " : "expires on ") + expiryDay();
     }
 
     /** Returns a note that advises to replace this token. Its text is the {@link #title} and {@code predicate}. */

@@ -166,11 +166,11 @@ public final class SeedReport implements Subsystem {
         Optional<Contact> before = listening;
         listening =
                 isOut && alone.compareTo(WARN_AFTER) >= 0 && !config.kubernetes() ? findListener() : Optional.empty();
-        List<Problem> problems = problem().stream().toList();
+        List<Finding> findings = finding().stream().toList();
         // The text changes with the seconds.
-        if (problems.isEmpty() || log.current().isEmpty() || before.isPresent() != listening.isPresent()) {
-            log.update(problems.stream().map(SeedReport::brief).toList());
-            facts.keep(Fact.ALONE, problems);
+        if (findings.isEmpty() || log.current().isEmpty() || before.isPresent() != listening.isPresent()) {
+            log.update(findings.stream().map(Finding::brief).toList());
+            facts.keep(Fact.ALONE, findings.stream().map(Finding::full).toList());
         }
         if (hasPeer && hearsMember()) {
             facts.keep(Fact.SEED, List.of());
@@ -179,9 +179,21 @@ public final class SeedReport implements Subsystem {
         }
     }
 
-    /** Log and history get only the first sentence of the advice. */
-    private static Problem brief(Problem problem) {
-        return problem.advise(problem.advice().split("\\. ", 2)[0] + ". 'onlink status' here has more advice");
+    /**
+     * Why this host is alone, and what to do.
+     *
+     * @param steps the things to try, in order; at least one
+     * @param more the sentences that follow the last step
+     */
+    private record Finding(String text, List<String> steps, String more) {
+        Problem full() {
+            return Code.NO_SEED.error(text).advise(String.join(". Otherwise ", steps) + more);
+        }
+
+        /** The log and the history get only the first step. */
+        Problem brief() {
+            return Code.NO_SEED.error(text).advise(steps.get(0) + ". 'onlink status' here has more advice");
+        }
     }
 
     private Optional<Contact> findListener() {
@@ -196,39 +208,39 @@ public final class SeedReport implements Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        problem().ifPresent(to::problem);
+        finding().map(Finding::full).ifPresent(to::problem);
     }
 
-    private Optional<Problem> problem() {
+    private Optional<Finding> finding() {
         Membership membership = gossip;
         Contact open = listening.filter(any -> !hearsMember()).orElse(null);
         String nat =
                 mayBeNat ? ". If this host is behind 1:1 NAT, run 'onlink set public-ip=auto'; see docs/nat.md" : "";
-        boolean overloaded = membership != null && membership.overloadDelay() > 0;
-        String first = overloaded ? "this agent gets too little CPU time, so wait, and see 'top'. Otherwise " : "";
-        // New connections pass, and each retry keeps the mapping of the gossip port alive.
-        String router = config.sharedNat() && hadPeers
-                ? "if this host's router has got a new address, restart the router, which may keep its old NAT"
-                        + " mappings. Otherwise "
-                : "";
+        List<String> steps = new ArrayList<>();
+        if (membership != null && membership.overloadDelay() > 0) {
+            steps.add("this agent gets too little CPU time, so wait, and see 'top'");
+        }
         if (open != null) {
-            return Optional.of(Code.NO_SEED
-                    .error("no answer from " + open.ip() + ":" + open.port() + ", although its TCP port is open")
-                    .advise(first + router
-                            + "compare the keys in the line 'gossip' of 'onlink status' on both hosts. If they are"
-                            + " equal, 'onlink doctor' there checks that agent, and its firewall for UDP" + nat + ". "
-                            + Problem.COPY_KEY + ". If the keys differ otherwise, " + invite));
+            // New connections pass, and each retry keeps the mapping of the gossip port alive.
+            if (config.sharedNat() && hadPeers) {
+                steps.add("if this host's router has got a new address, restart the router, which may keep its old NAT"
+                        + " mappings");
+            }
+            steps.add("compare the keys in the line 'gossip' of 'onlink status' on both hosts");
+            return Optional.of(new Finding(
+                    "no answer from " + open.ip() + ":" + open.port() + ", although its TCP port is open",
+                    steps,
+                    ". If they are equal, 'onlink doctor' there checks that agent, and its firewall for UDP" + nat
+                            + ". " + Problem.COPY_KEY + ". If the keys differ otherwise, " + invite));
         } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
             return Optional.empty();
         }
         long seconds = TimeUnit.NANOSECONDS.toSeconds(world.clock.getAsLong() - startedAt);
-        return Optional.of(Code.NO_SEED
-                .error("no answer from " + names(seeds) + " for " + seconds
-                        + " s, so this host has not joined the mesh")
-                .advise(first
-                        + "'onlink doctor' there checks the agent and the firewall"
-                        + nat
-                        + (config.kubernetes() ? "" : ". If the seeds are gone, " + invite)));
+        steps.add("'onlink doctor' there checks the agent and the firewall");
+        return Optional.of(new Finding(
+                "no answer from " + names(seeds) + " for " + seconds + " s, so this host has not joined the mesh",
+                steps,
+                nat + (config.kubernetes() ? "" : ". If the seeds are gone, " + invite)));
     }
 
     /** The first few, with their ports. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.FreshHost;
+import io.onlink.base.config.Origin;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
@@ -219,7 +220,7 @@ class RisksTest {
 
     @Test
     void agentCannotNameADirectoryThatRootOpensForIt() {
-        Config.Effective told = new Config.Effective(Setting.CNI, "/etc/cron.d", "flag --cni");
+        Config.Effective told = new Config.Effective(Setting.CNI, "/etc/cron.d", Origin.flag("--cni"));
         assertThat(new SettingsInUse(Optional.empty(), List.of(told), true).mayOpenCni())
                 .isFalse();
         assertThat(new SettingsInUse(Optional.empty(), List.of(), true).mayOpenCni())

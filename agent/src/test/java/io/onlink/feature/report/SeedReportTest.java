@@ -221,6 +221,26 @@ class SeedReportTest {
                 .contains("not joined the mesh; this agent gets too little CPU time");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            0 | compare the keys in the line 'gossip' of 'onlink status' on both hosts | If they are equal
+            1 | this agent gets too little CPU time, so wait, and see 'top'            | Otherwise compare the keys
+            """)
+    void logHasOnlyTheFirstStepOfTheAdvice(long delay, String first, String next) throws Exception {
+        overload = delay;
+        SeedReport report = report("172.31.7.9");
+        open = true;
+        now = 10_500_000_000L;
+        try (LogLines log = new LogLines(ProblemLog.class)) {
+            report.check();
+            assertThat(log.taken())
+                    .singleElement()
+                    .asString()
+                    .endsWith("is open; " + first + ". 'onlink status' here has more advice");
+        }
+        assertThat(Statuses.text(report)).contains("is open; " + first + ". " + next);
+    }
+
     /** From such a seed, this host's private address may lead to another machine. */
     @ParameterizedTest
     @CsvSource({"198.51.100.11", "seed.example"})

@@ -24,6 +24,14 @@ final class TokenCheck {
     private final Instant now;
     private final Map<TrialLogin, Optional<String>> trials = new HashMap<>();
 
+    /**
+     * What is wrong with a token.
+     *
+     * @param state the words for the column STATE of {@code onlink token list}
+     * @param note the same as a sentence, with advice
+     */
+    record Fault(String state, Problem note) {}
+
     TokenCheck(Config config, AuthorizedKeys keys, Instant now) {
         this.config = config;
         this.keys = keys;
@@ -31,27 +39,30 @@ final class TokenCheck {
     }
 
     /**
-     * Returns a note on why the token does not work, which begins with the token's title, or nothing if no fault is
-     * found. The check ends with a {@link TrialLogin}. A token that was made by hand gets no trial login, because its
-     * address is unknown, and because its line can have any options.
+     * Returns why the token does not work, or nothing if no fault is found. The check ends with a {@link TrialLogin}. A
+     * token that was made by hand gets no trial login, because its address is unknown, and because its line can have
+     * any options.
      */
-    Optional<Problem> fault(JoinToken token) throws ExitException {
+    Optional<Fault> fault(JoinToken token) throws ExitException {
         TokenSummary summary = token.summary();
         if (summary.hasExpired(now)) {
-            return summary.expiryNote(now);
+            return summary.expiryNote(now).map(note -> new Fault(summary.expiryState(now), note));
         }
         boolean grants = config.authority().isPresent();
         Path authority = token.path("--authority").orElse(token.settingsFile().resolveSibling("authority"));
         if (grants && !new AuthorityDirectory(authority).exists()) {
-            return Optional.of(Code.TOKEN
-                    .note(summary.title() + " does not work, because this host does not have the authority")
-                    .run("create a token on the authority's host, and then run here", summary.revocation()));
+            String state = "does not work, because this host does not have the authority";
+            return Optional.of(new Fault(
+                    state,
+                    Code.TOKEN
+                            .note(summary.title() + " " + state)
+                            .run("create a token on the authority's host, and then run here", summary.revocation())));
         }
         if (grants ? token.isForAnyHost() : token.asksForGroup()) {
             return outdated(summary, "it was made for a mesh " + (grants ? "without" : "with") + " grants");
         }
         if (grants && token.asksForGroup()) {
-            Optional<Problem> ofGroup = faultOfGroup(token, new AuthorityDirectory(authority));
+            Optional<Fault> ofGroup = faultOfGroup(token, new AuthorityDirectory(authority));
             if (ofGroup.isPresent()) {
                 return ofGroup;
             }
@@ -61,17 +72,20 @@ final class TokenCheck {
                 : faultOfPin(summary, token.pin().get(), SshServer.read());
     }
 
-    private Optional<Problem> faultOfGroup(JoinToken token, AuthorityDirectory authority) {
+    private Optional<Fault> faultOfGroup(JoinToken token, AuthorityDirectory authority) {
         TokenSummary summary = token.summary();
         try (GrantSession session = GrantSession.open(authority, AgentClient.at(config.location()), keys.err())) {
             Granting granting = session.granting();
             if (granting.isRemovedGroup(summary.group())) {
                 return outdated(summary, "its group was removed");
             } else if (granting.isFull(granting.pool(summary.group(), token.pool()))) {
-                return Optional.of(Code.TOKEN
-                        .note(summary.title() + " admits no further host, because its pool is full")
-                        .advise("for a larger pool, run: onlink token create '" + summary.group()
-                                + "' --subnet PREFIX"));
+                String state = "admits no further host, because its pool is full";
+                return Optional.of(new Fault(
+                        state,
+                        Code.TOKEN
+                                .note(summary.title() + " " + state)
+                                .advise("for a larger pool, run: onlink token create '" + summary.group()
+                                        + "' --subnet PREFIX")));
             }
             return Optional.empty();
         } catch (ConfigException | ExitException | IllegalArgumentException unknown) {
@@ -79,7 +93,7 @@ final class TokenCheck {
         }
     }
 
-    Optional<Problem> faultOfPin(TokenSummary summary, JoinToken.Pin pin, SshServer server) throws ExitException {
+    Optional<Fault> faultOfPin(TokenSummary summary, JoinToken.Pin pin, SshServer server) throws ExitException {
         Optional<SshKey> hostKey = server.hostKeys().stream()
                 .filter(key -> key.id().equals(pin.hostKey()))
                 .findFirst();
@@ -93,9 +107,9 @@ final class TokenCheck {
         String address = own ? pin.address() : ThisHost.read(config).nodeIp().toString();
         TrialLogin trial = new TrialLogin(address, own ? pin.port() : server.port(address), hostKey.get());
         return trials.computeIfAbsent(trial, this::failure)
-                .map(why -> Code.TOKEN
-                        .note(summary.title() + " is unchecked, because " + why)
-                        .advise(TrialLogin.ADVICE));
+                .map(why -> Problem.printable("unchecked, because " + why))
+                .map(state -> new Fault(
+                        state, Code.TOKEN.note(summary.title() + " is " + state).advise(TrialLogin.ADVICE)));
     }
 
     private Optional<String> failure(TrialLogin trial) {
@@ -106,7 +120,8 @@ final class TokenCheck {
         }
     }
 
-    private static Optional<Problem> outdated(TokenSummary token, String cause) {
-        return Optional.of(token.needsSuccessor("does not work, because " + cause));
+    private static Optional<Fault> outdated(TokenSummary token, String cause) {
+        String state = Problem.printable("does not work, because " + cause);
+        return Optional.of(new Fault(state, token.needsSuccessor(state)));
     }
 }

@@ -56,15 +56,13 @@ public final class Tokens {
         TokenCheck check = new TokenCheck(config, tokens.keys, tokens.now);
         for (JoinToken token : tokens.all()) {
             TokenSummary one = token.summary();
-            String fault = check.fault(token).map(Problem::text).orElse("");
-            String state = token.pin().isPresent() ? "ok" : "unchecked";
-            if (!fault.isEmpty()) {
-                state = fault.substring(one.title().length() + 1).replaceFirst("^is ", "");
-            }
+            Optional<TokenCheck.Fault> fault = check.fault(token);
+            String problem = fault.map(found -> found.note().text()).orElse("");
+            String state = fault.map(TokenCheck.Fault::state).orElse(token.pin().isPresent() ? "ok" : "unchecked");
             rows.add(List.of(one.id(), one.group(), one.expiryDay(), state));
             String expires = one.expiry().map(Instant::toString).orElse("");
             objects.add(Json.object(
-                    "id", one.id(), "group", one.group(), "expires", expires, "problem", fault, "state", state));
+                    "id", one.id(), "group", one.group(), "expires", expires, "problem", problem, "state", state));
         }
         if (call.wantsJson()) {
             call.out().print(Json.lines(objects));
@@ -155,7 +153,7 @@ public final class Tokens {
         TokenCheck check = new TokenCheck(config, keys, now);
         try {
             for (JoinToken token : all()) {
-                Optional<Problem> fault = check.fault(token);
+                Optional<Problem> fault = check.fault(token).map(TokenCheck.Fault::note);
                 (fault.isPresent() ? fault : token.summary().expiryNote(now)).ifPresent(problems::add);
             }
         } catch (ExitException e) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.command.system.Programs;
-import io.onlink.core.status.Problem;
 import io.onlink.feature.grants.TokenSummary;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,9 +114,11 @@ class JoinTokenTest {
         TokenCheck check = new TokenCheck(config, new AuthorizedKeys(etc.resolve("keys"), System.err), Instant.EPOCH);
 
         // No program can listen at the port 0.
-        Optional<Problem> note = check.faultOfPin(WEB, new JoinToken.Pin(address, 0, KEY.id()), server);
+        TokenCheck.Fault fault = check.faultOfPin(WEB, new JoinToken.Pin(address, 0, KEY.id()), server)
+                .orElseThrow();
 
-        assertThat(note.orElseThrow().text()).contains(expected);
-        assertThat(note.orElseThrow().isNote()).isTrue();
+        assertThat(fault.note().text()).contains(expected);
+        assertThat(fault.state()).startsWith(expected.replace("is unchecked", "unchecked"));
+        assertThat(fault.note().isNote()).isTrue();
     }
 }
