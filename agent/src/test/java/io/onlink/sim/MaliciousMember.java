@@ -52,8 +52,7 @@ final class MaliciousMember {
 
     private Member memberWith(Ipv4 nodeIp, List<Prefix> subnets) {
         long boot = ++boots;
-        boolean ranked = world.hosts().stream().allMatch(host -> host.version().hasSeniority());
-        long rank = ranked && random.nextBoolean() ? ClaimPolicy.MAX_COUNT : 0;
+        long rank = random.nextBoolean() ? ClaimPolicy.MAX_COUNT : 0;
         Advertisement claim =
                 Advertisements.of(new NodeName("zliar" + boot % 1000), boot, 1, nodeIp, 5114, subnets, rank, "liar");
         return member(SimHost.ip(NUMBER), boot, Bytes.of(AdvertisementCodec.encode(claim)));

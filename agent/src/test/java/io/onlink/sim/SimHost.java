@@ -138,11 +138,8 @@ final class SimHost {
         this.nexthopObjects = nexthopObjects;
         this.disk = disk;
         this.nodeKey = NodeKeyPair.generate(new SplittableRandom(number));
-        AgentVersion any = AgentVersion.any(world.random());
+        this.version = AgentVersion.any(world.random());
         boolean auto = world.plan().auto();
-        this.version = (auto || world.plan().broken() || world.plan().playsLives()) && any == AgentVersion.OLDER
-                ? AgentVersion.CURRENT
-                : any;
         this.name = new NodeName(auto && world.plan().seed() % 2 == 0 ? sameHash(number) : "n" + number);
         this.ip = ip(number);
         Prefix first = Prefix.parse("10.42." + number + ".0/24");
@@ -152,7 +149,7 @@ final class SimHost {
         this.kernel = newKernel();
         this.guard = new ModelGuard(world.invariants().watcher(this));
         this.ipsec = newIpsec();
-        this.setup = version == AgentVersion.OLDER ? Setup.PLAIN : Setup.of(world.plan(), number);
+        this.setup = Setup.of(world.plan(), number);
     }
 
     /**
@@ -419,7 +416,7 @@ final class SimHost {
                 features(),
                 0,
                 world.routers().site(this),
-                version == AgentVersion.OLDER ? Optional.empty() : Optional.of(nodeKey));
+                Optional.of(nodeKey));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.onlink.core.loop;
 
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.LocalClaim;
 import io.onlink.core.mesh.member.MemberTable;
@@ -58,6 +60,7 @@ final class LoopProblems {
                             "no routes to " + Problem.some(unconfirmed)
                                     + " yet: for a minute after a change of the mesh key, a new host must show that key on the direct path"));
         }
+        members.heard().filter(LoopProblems::isOld).map(LoopProblems::upgrade).forEach(problems::add);
         if (members.isolated() > 0) {
             problems.add(Code.ISOLATED
                     .error("this host may be isolated: no other node is heard, so all routes stay")
@@ -71,6 +74,18 @@ final class LoopProblems {
         boolean changed = !names.equals(unconfirmed);
         unconfirmed = names;
         return changed;
+    }
+
+    /** Only a claim to a subnet counts, because the farewell of 0.8.0's {@code onlink reset} lacks the bit too. */
+    private static boolean isOld(Advertisement peer) {
+        return !peer.subnets().isEmpty() && !peer.features().contains(Feature.BASELINE);
+    }
+
+    private static Problem upgrade(Advertisement peer) {
+        return Code.OLD_AGENT
+                .error(peer.name() + " runs an agent that is older than 0.8.0, and no longer supported")
+                .about(peer.name())
+                .advise("upgrade " + peer.name() + "; see docs/upgrades.md");
     }
 
     private static Problem of(Failure failure) {

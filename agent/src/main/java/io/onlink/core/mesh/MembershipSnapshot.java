@@ -38,23 +38,20 @@ public record MembershipSnapshot(
         this(alive, left, malformed, complete, Map.of());
     }
 
-    /**
-     * Returns whether the sender of {@code advert} has announced that it leaves the mesh. A sender with a node key must
-     * also have proven that the announcement is authentic.
-     */
+    /** Returns whether the sender of {@code advert} has announced that it leaves the mesh, and has proven that. */
     public boolean provesLeave(Advertisement advert) {
         return provesLeave(advert.boot(), advert.key());
     }
 
     /**
-     * Returns whether the run {@code boot} has announced that it leaves the mesh. A run with a node key must also have
-     * revealed its leave token, the secret from which its boot id is derived.
+     * Returns whether the run {@code boot} has announced that it leaves the mesh, and has revealed its leave token,
+     * the secret from which its boot id is derived. A run without a node key cannot prove its leave.
      */
     public boolean provesLeave(long boot, Optional<NodeKey> key) {
         if (!left.contains(boot)) {
             return false;
         }
-        return key.isEmpty() || key.get().bootOf(HexFormat.of().parseHex(leaveTokens.getOrDefault(boot, ""))) == boot;
+        return key.isPresent() && key.get().bootOf(HexFormat.of().parseHex(leaveTokens.getOrDefault(boot, ""))) == boot;
     }
 
     /**

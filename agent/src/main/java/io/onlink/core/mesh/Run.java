@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param generation grows with each start of the node's agent, so that peers can tell which run is the latest
  * @param gossipPort TCP and UDP, 1 to 65535
  * @param version of the agent, for display; up to {@value #MAX_VERSION_LENGTH} printable ASCII characters
- * @param identity the node key and its signature; empty for an agent without node keys
+ * @param identity the node key and its signature; empty in a claim that names no node key, as in an old stored view
  */
 public record Run(long boot, long generation, int gossipPort, String version, Optional<Identity> identity) {
     public static final int MAX_VERSION_LENGTH = 64;

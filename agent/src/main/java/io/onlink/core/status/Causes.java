@@ -53,6 +53,7 @@ final class Causes {
         explains(NO_SUBNET, STARTING);
         explains(CHOOSING, STARTING);
         explains(ISOLATED, PEER_SILENT);
+        explains(OLD_AGENT, INDIRECT_ONLY, NOT_ENCRYPTED, NO_KEYS);
 
         // Causes in the paths to peers.
         explains(INDIRECT_ONLY, NOT_ENCRYPTED);

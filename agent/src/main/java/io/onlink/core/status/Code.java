@@ -93,6 +93,7 @@ public enum Code {
     STALE_SEEDS(Doctor.PASSES, "", "no seed in the settings is a member"),
     RETIRED_KEY(Doctor.PASSES, "", "another address uses a retired mesh key"),
     UNCONFIRMED(Doctor.PASSES, "", "a host that joined just after a rotation has not shown the new key yet"),
+    OLD_AGENT(Doctor.PASSES, "", "a member runs an agent that is older than 0.8.0"),
     INDIRECT_ONLY(Doctor.PASSES, "", "a peer is heard only through other hosts"),
     NOT_ENCRYPTED(Doctor.PASSES, "", "ESP does not pass, or only one of two hosts encrypts"),
     NO_KEYS(Doctor.PASSES, "", "a pair that must encrypt waits for keys"),

@@ -181,7 +181,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     public void send(Advertisement to, EspMessage message) {
         Messenger messenger = gossip;
         if (messenger != null) {
-            // Always signed: a member could have shown this host the peer's claim without its key.
+
             messenger.sendDirectly(
                     to, FrameType.KEYS, message.signed(messenger.keys().node(), ownBoot, to.boot()));
         }

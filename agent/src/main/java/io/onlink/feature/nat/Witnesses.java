@@ -16,12 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Chooses the members that an {@link AddressCheck} asks, and connects the check to the sockets.
- *
- * <p>Normally only members with a node key are asked. If this host hears no public member, it also asks seeds of
- * unknown versions, which may count the question as a rejected frame.
- */
+/** Chooses the members that an {@link AddressCheck} asks, and connects the check to the sockets. */
 record Witnesses(GossipSettings settings, GossipSockets sockets, Membership membership) implements AddressCheck.Mesh {
     private static final int MAX_ASKED = 3;
 
@@ -51,9 +46,9 @@ record Witnesses(GossipSettings settings, GossipSockets sockets, Membership memb
         return membership.places().stream().filter(place -> place.ip().isPublic() && !unfit.contains(place));
     }
 
-    /** Returns whether the node has a public address and a node key. Agents without a key do not know the question. */
+    /** Returns whether the node receives packets at a public address. */
     private boolean canAnswer(Advertisement node) {
-        return node.key().isPresent() && node.nodeIp().isPublic() && !node.isBehindSharedNat();
+        return node.nodeIp().isPublic() && !node.isBehindSharedNat();
     }
 
     @Override

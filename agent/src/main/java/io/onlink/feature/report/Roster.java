@@ -160,9 +160,8 @@ public final class Roster implements Subsystem {
     public List<String> witnesses() {
         Known now = known;
         List<Advertisement> all = Stream.concat(Stream.of(advert), now.news.known().stream())
-                .filter(node -> node.key().isPresent()
-                        && !node.isBehindSharedNat()
-                        && !now.status.silent().containsKey(node.name()))
+                .filter(node ->
+                        !node.isBehindSharedNat() && !now.status.silent().containsKey(node.name()))
                 .sorted(Comparator.comparing(Advertisement::isEphemeral))
                 .toList();
         // A joining host queries the members in this list to learn whether it is behind NAT. Members without NAT are

@@ -12,7 +12,6 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.base.log.LogLines;
 import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claims;
@@ -43,12 +42,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class AbsentHostsTest {
     private static final Advertisement B = Claims.one("b 172.16.165.2 10.42.2.0/24 @1");
+    private static final Advertisement KEYED_B = Claims.keyed("b 172.16.165.2 10.42.2.0/24 @1");
     private static final Advertisement C = Claims.one("c 172.16.165.3 10.42.3.0/24 @2");
     private static final String TO_B = "10.42.2.0/24 via 172.16.165.2 dev tunl0 proto onlink onlink\n";
     private static final String TO_B_ALONE = "10.42.2.0/32 via 172.16.165.2 dev tunl0 proto onlink onlink\n";
     private static final String TO_C = "10.42.3.0/24 via 172.16.165.3 dev tunl0 proto onlink onlink\n";
 
     private final DrivenAgent a = new DrivenAgent(0);
+    private long bootOfB = B.boot();
 
     private void alive(Advertisement... peers) throws InterruptedException {
         a.events.gossip(new MembershipSnapshot(List.of(peers), Set.of(), List.of(), true));
@@ -56,11 +57,12 @@ class AbsentHostsTest {
     }
 
     private void answer(Reachability answer) throws InterruptedException {
-        a.events.answered(B.name(), B.boot(), answer);
+        a.events.answered(B.name(), bootOfB, answer);
         a.step(0);
     }
 
     private void silence(Advertisement b) throws InterruptedException {
+        bootOfB = b.boot();
         alive(b, C);
         alive(C);
         answer(NO_ANSWER);
@@ -228,19 +230,19 @@ class AbsentHostsTest {
 
     @Test
     void leaveIsFinal() throws InterruptedException {
-        silence(B);
-        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(B.boot()), List.of(), true));
+        silence(KEYED_B);
+        a.events.gossip(Claims.afterLeaves(List.of(KEYED_B), List.of(C)));
         assertFinal();
         assertThat(a.register.gone()).isEmpty();
     }
 
     @Test
     void lateLeaveOfAGoneHostFreesItsSubnet() throws InterruptedException {
-        silence(B);
+        silence(KEYED_B);
         a.step(601);
         assertThat(a.files.reserved).hasToString("[b 172.16.165.2 10.42.2.0/24]");
 
-        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(B.boot()), List.of(), true));
+        a.events.gossip(Claims.afterLeaves(List.of(KEYED_B), List.of(C)));
         a.step(0);
         assertThat(a.files.reserved).isEmpty();
         assertThat(a.files.nodes).map(KnownNode::name).containsExactly(C.name());
@@ -248,8 +250,8 @@ class AbsentHostsTest {
 
     @Test
     void leaveOfAnEarlierRunEndsNoWait() throws InterruptedException {
-        silence(B);
-        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(B.boot() + 2), List.of(), true));
+        silence(KEYED_B);
+        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(KEYED_B.boot() + 2), List.of(), true));
         a.step(0);
         assertThat(a.register.expects(B.name())).isTrue();
     }
@@ -346,10 +348,9 @@ class AbsentHostsTest {
             })
     void newOwnerIsFinal(String claim) throws InterruptedException {
         silence(B);
-        Advertisement owner = Claims.one(claim);
-        owner = Advertisements.of(owner.name(), 77, 1, owner.nodeIp(), 5114, owner.subnets(), 3, "test");
+        Advertisement owner = Claims.keyed(claim);
         alive(C, owner);
-        a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(owner.boot()), List.of(), true));
+        a.events.gossip(Claims.afterLeaves(List.of(owner), List.of(C)));
         a.step(0);
         assertFinal();
     }

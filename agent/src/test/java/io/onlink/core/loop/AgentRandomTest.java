@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +21,7 @@ class AgentRandomTest {
     private static final String MESH = """
             b 172.16.165.41 10.42.2.0/24 10.42.3.0/24 @1
             c 172.16.165.42 10.42.4.0/24 @2
-            d 172.16.165.43 10.42.5.0/24 10.42.2.0/25 @3
+            d 172.16.165.43 10.42.2.0/25 10.42.5.0/24 @3
             e 172.16.165.44 10.42.6.0/24 @0
             """;
     private static final String ROUTES = """
@@ -33,7 +32,7 @@ class AgentRandomTest {
             10.42.6.0/24 via 172.16.165.44 dev tunl0 proto onlink onlink
             """;
 
-    private final List<Advertisement> mesh = Claims.of(MESH);
+    private final List<Advertisement> mesh = MESH.lines().map(Claims::keyed).toList();
 
     /** Keeps thousands of lines off the console. */
     private final List<LogLines> logs = List.of(new LogLines(ChangeLog.class), new LogLines(RejectionLog.class));
@@ -70,11 +69,10 @@ class AgentRandomTest {
     private MembershipSnapshot some(Random random) {
         List<Advertisement> alive = new ArrayList<>(mesh);
         alive.removeIf(member -> random.nextInt(3) == 0);
-        Set<Long> left = mesh.stream()
+        List<Advertisement> left = mesh.stream()
                 .filter(member -> !alive.contains(member) && random.nextBoolean())
-                .map(Advertisement::boot)
-                .collect(Collectors.toSet());
-        return new MembershipSnapshot(alive, left, List.of(), true);
+                .toList();
+        return Claims.afterLeaves(left, alive);
     }
 
     @Test

@@ -156,11 +156,11 @@ class AgentTest {
 
     @Test
     void aLeavingPeerLosesItsRouteAtOnce() throws InterruptedException {
-        events.gossip(Claims.alive(B_AND_C));
+        Advertisement b = Claims.keyed("b 172.16.165.244 10.42.2.0/24");
+        Advertisement c = Claims.one("c 172.16.168.113 10.42.3.0/24");
+        events.gossip(new MembershipSnapshot(List.of(b, c), Set.of(), List.of(), true));
         step(0);
-        MembershipSnapshot without = Claims.alive("c 172.16.168.113 10.42.3.0/24");
-        long boot = Claims.one("b 172.16.165.244 10.42.2.0/24").boot();
-        events.gossip(new MembershipSnapshot(without.alive(), Set.of(boot), List.of(), true));
+        events.gossip(Claims.afterLeaves(List.of(b), List.of(c)));
         step(0.1);
         assertThat(routes()).isEqualTo(ONLY_C);
         assertThat(driven.probed).isEmpty();
@@ -381,7 +381,7 @@ class AgentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {2, 1L << 61})
+    @ValueSource(longs = {2, (1L << 40) - 1})
     void aRestartSupersedesThePreviousRun(long generation) throws InterruptedException {
         Advertisement a = Claims.one("a 172.16.165.33 10.42.1.0/24 @3");
         Advertisement former = Advertisements.of(

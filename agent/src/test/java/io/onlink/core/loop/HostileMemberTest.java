@@ -56,7 +56,7 @@ class HostileMemberTest {
     private Advertisement b;
 
     private enum Mesh {
-        /** In this kind of mesh, the hosts do not sign their advertisements, as in version 0.2.0. */
+        /** In this kind of mesh, the hosts do not sign their advertisements. */
         NO_NODE_KEYS,
         NODE_KEYS,
         GRANTS,
@@ -160,7 +160,7 @@ class HostileMemberTest {
         String fewer = AT_B + "10.42.2.0/24 @5";
         switch (how) {
             case "fewer subnets, with its own key" -> hear(b, ofM(fewer));
-            case "fewer subnets, as an old version" -> hear(b, claim(fewer, 77, 9, grantOfB));
+            case "fewer subnets, without a node key" -> hear(b, claim(fewer, 77, 9, grantOfB));
             case "fewer subnets, in the record of b's run" ->
                 hear(signed(claim(fewer, b.boot(), 2, grantOfB), keyOfB, keyOfM, 9));
             case "an earlier claim of b's run" -> hear(ofB(fewer, 2, 1));
@@ -190,7 +190,7 @@ class HostileMemberTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             fewer subnets, with its own key               | NODE_KEYS
-            fewer subnets, as an old version              | NODE_KEYS
+            fewer subnets, without a node key             | NODE_KEYS
             fewer subnets, in the record of b's run       | NODE_KEYS
             an earlier claim of b's run                   | NODE_KEYS
             an earlier run, while b is muted              | NODE_KEYS
@@ -200,7 +200,7 @@ class HostileMemberTest {
             the node IP, while b's agent is down          | NODE_KEYS
             an earlier run, and another name in b's record | NODE_KEYS
             the name, and another name in b's record      | NODE_KEYS
-            a leave                                       | NODE_KEYS
+            a leave                                       | NO_NODE_KEYS
             an older claim to the subnet                  | GRANTS
             an invented member                            | GRANTS
             """)
@@ -278,6 +278,22 @@ class HostileMemberTest {
         a.events.gossip(new MembershipSnapshot(List.of(), Set.of(b.boot()), List.of(), true, Map.of(b.boot(), token)));
         a.step(1);
         assertThat(routes()).isEmpty();
+    }
+
+    @Test
+    void leaveOfAHostWithoutANodeKeyIsIgnored() throws InterruptedException {
+        start(Mesh.NO_NODE_KEYS);
+        MembershipSnapshot leave = new MembershipSnapshot(List.of(), Set.of(b.boot()), List.of(), true);
+        a.events.gossip(leave);
+        a.step(1);
+        assertThat(routes()).isEqualTo(ROUTES);
+
+        a.events.answered(b.name(), b.boot(), Reachability.NO_ANSWER);
+        a.step(0);
+        a.events.gossip(leave);
+        a.step(1);
+        assertThat(routes()).isEmpty();
+        assertThat(a.register.expects(b.name())).isTrue();
     }
 
     @ParameterizedTest

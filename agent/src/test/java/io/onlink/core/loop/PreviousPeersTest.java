@@ -157,9 +157,10 @@ class PreviousPeersTest {
         driven.step(1);
         assertThat(kernel.toString()).isEmpty();
         assertThat(driven.storedPeers).hasSize(1);
-        driven.events.gossip(Claims.alive("b 172.16.165.244 10.42.2.0/24"));
+        Advertisement leaver = Claims.keyed("b 172.16.165.244 10.42.2.0/24");
+        driven.events.gossip(new MembershipSnapshot(List.of(leaver), Set.of(), List.of(), true));
         driven.step(1);
-        driven.events.gossip(new MembershipSnapshot(List.of(), Set.of(b.boot()), List.of(), true));
+        driven.events.gossip(Claims.afterLeaves(List.of(leaver), List.of()));
         driven.step(1);
         assertThat(driven.storedPeers).endsWith(List.of());
     }

@@ -95,8 +95,9 @@ class ReservationsTest {
         dies(end.equals("short-lived") ? Claims.ephemeral("b 172.16.165.2 10.42.2.0/24") : B);
         switch (end) {
             case "leave" -> {
-                alive(B, C);
-                a.events.gossip(new MembershipSnapshot(List.of(C), Set.of(B.boot()), List.of(), true));
+                Advertisement leaver = Claims.keyed("b 172.16.165.2 10.42.2.0/24 @1");
+                alive(leaver, C);
+                a.events.gossip(Claims.afterLeaves(List.of(leaver), List.of(C)));
             }
             case "forget" -> {
                 a.step(3600);

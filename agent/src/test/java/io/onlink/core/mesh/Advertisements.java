@@ -24,6 +24,6 @@ public final class Advertisements {
                 name,
                 new Run(boot, generation, gossipPort, version, Optional.empty()),
                 new Claim(nodeIp, subnets, seniority, GrantToken.NONE, false, Reservations.NONE),
-                new Capabilities(Set.of(), Attachment.NONE));
+                new Capabilities(Set.of(Feature.BASELINE), Attachment.NONE));
     }
 }

@@ -2,13 +2,20 @@ package io.onlink.core.mesh;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKeyPair;
+import io.onlink.core.gossip.RunKeys;
 import io.onlink.core.mesh.claim.ClaimPolicies;
 import io.onlink.core.mesh.claim.LocalConstraints;
 import io.onlink.core.mesh.grant.GrantToken;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 
 /** Makes claims from text such as {@code "b 172.16.165.244 10.42.2.0/24 @7"}: name, node IP, subnets, seniority (default 1). */
 public final class Claims {
@@ -17,6 +24,27 @@ public final class Claims {
     /** One claim per line. */
     public static List<Advertisement> of(String lines) {
         return lines.lines().filter(line -> !line.isBlank()).map(Claims::one).toList();
+    }
+
+    /** A signed claim of a host that can prove its leave; see {@link #afterLeaves}. */
+    public static Advertisement keyed(String line) {
+        RunKeys run = runOf(one(line).name());
+        return KeyedClaim.of(line, run.node()).run(run.boot(), 1).signed();
+    }
+
+    /** A complete snapshot in which the senders of these {@link #keyed} claims have left, and have proven that. */
+    public static MembershipSnapshot afterLeaves(List<Advertisement> left, List<Advertisement> alive) {
+        Map<Long, String> tokens = left.stream()
+                .collect(Collectors.toMap(
+                        Advertisement::boot,
+                        claim -> HexFormat.of()
+                                .formatHex(runOf(claim.name()).leaveToken().toArray())));
+        return new MembershipSnapshot(alive, tokens.keySet(), List.of(), true, tokens);
+    }
+
+    private static RunKeys runOf(NodeName name) {
+        SplittableRandom random = new SplittableRandom(name.hashCode());
+        return RunKeys.of(NodeKeyPair.generate(random), random);
     }
 
     /** One claim. */
@@ -67,6 +95,6 @@ public final class Claims {
                 new Run(claim.boot(), 1, 5114, "test", Optional.empty()),
                 new Claim(
                         claim.nodeIp(), claim.subnets(), claim.seniority(), GrantToken.NONE, false, Reservations.NONE),
-                new Capabilities(Set.of(feature), Attachment.NONE));
+                new Capabilities(EnumSet.of(Feature.BASELINE, feature), Attachment.NONE));
     }
 }

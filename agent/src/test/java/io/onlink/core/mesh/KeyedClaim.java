@@ -15,7 +15,7 @@ public final class KeyedClaim {
     private long boot;
     private long generation = 1;
     private GrantToken grant = GrantToken.NONE;
-    private Set<Feature> features = Set.of();
+    private Set<Feature> features = Set.of(Feature.BASELINE);
     private Site site = Site.NONE;
 
     private KeyedClaim(Advertisement plain, NodeKeyPair keys) {

@@ -89,7 +89,7 @@ class RosterTest {
 
         assertThat(state.resolve("dead"))
                 .content(StandardCharsets.ISO_8859_1)
-                .startsWith("onlink dead 1\nb 192.0.2.2 -1 1769860800\n");
+                .startsWith("onlink dead 1\nb 192.0.2.2 0 1769860800\n");
         start();
 
         now = now.plusSeconds(3599);

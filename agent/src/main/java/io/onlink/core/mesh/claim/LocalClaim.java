@@ -26,7 +26,7 @@ public final class LocalClaim {
     public static final Duration TRIAL = Duration.ofMinutes(1);
 
     /**
-     * A node with a node key does not raise its generation above that of a run which has reached this limit. Otherwise
+     * A node does not raise its generation above that of a run which has reached this limit. Otherwise
      * a forged run could push it to the maximum, where peers cannot tell a new run from a replayed old one.
      */
     private static final long MAX_FOLLOWED = 1L << 40;
@@ -51,15 +51,15 @@ public final class LocalClaim {
         this.now = first;
         this.subnets = first.subnets();
         this.rules = rules;
-        this.keepsName = first.key().isPresent() && first.seniority() != 0;
+        this.keepsName = first.seniority() != 0;
     }
 
     /**
-     * Ends the {@link #TRIAL} period, in which a new host gives way to another with its name. If this node has a node
-     * key and has found its name unused, it keeps its subnets from here on, even if another host uses the name.
+     * Ends the {@link #TRIAL} period, in which a new host gives way to another with its name. If this node has found
+     * its name unused, it keeps its subnets from here on, even if another host uses the name.
      */
     public void keepName() {
-        keepsName |= now.key().isPresent() && now.established();
+        keepsName |= now.established();
     }
 
     /** Returns the advertisement that this node gossips. It has no subnets while another host keeps its name. */
@@ -180,7 +180,7 @@ public final class LocalClaim {
     }
 
     private boolean isToFollow(Advertisement advert) {
-        return advert.supersedes(now) && (now.key().isEmpty() || advert.generation() < MAX_FOLLOWED);
+        return advert.supersedes(now) && advert.generation() < MAX_FOLLOWED;
     }
 
     private static long after(long count) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * The name, node IP and node key that identify a host from one run to the next.
  *
- * @param key empty for an agent without node keys
+ * @param key empty if the host's claim or its stored record names none
  * @param since when the host that keeps this record first saw that key, in seconds since 1970; for display only
  */
 public record KnownNode(NodeName name, Ipv4 nodeIp, Optional<NodeKey> key, Granted grant, long since) {

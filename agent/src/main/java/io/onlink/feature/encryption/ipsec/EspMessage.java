@@ -76,7 +76,7 @@ public record EspMessage(long sequence, long acknowledged, boolean wantsReply, S
                 .array();
     }
 
-    /** The wire format for a peer with a node key: a signature follows, which also covers the boot ids of both runs. */
+    /** The wire format with a signature at its end, which also covers the boot ids of both runs. */
     public byte[] signed(NodeKeyPair keys, long from, long to) {
         byte[] bytes = encode();
         return ByteBuffer.allocate(BYTES + NodeKey.SIGNATURE)
@@ -85,7 +85,7 @@ public record EspMessage(long sequence, long acknowledged, boolean wantsReply, S
                 .array();
     }
 
-    /** Whether this run has signed these bytes for the run {@code to}, or has no node key. The signature is at the end. */
+    /** Whether this run has signed these bytes for the run {@code to} with its node key. The signature is at the end. */
     public static boolean isFrom(Advertisement sender, long to, byte[] bytes) {
         int end = Math.max(BYTES, bytes.length - NodeKey.SIGNATURE);
         return bytes.length >= end
@@ -94,7 +94,7 @@ public record EspMessage(long sequence, long acknowledged, boolean wantsReply, S
                                 Purpose.ESP,
                                 Purpose.between(sender.boot(), to, Arrays.copyOf(bytes, end)),
                                 Arrays.copyOfRange(bytes, end, bytes.length)))
-                        .orElse(true);
+                        .orElse(false);
     }
 
     /** Empty if the message is too short or a number is out of range. Further bytes and flags are ignored. */

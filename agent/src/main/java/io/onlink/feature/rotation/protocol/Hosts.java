@@ -81,8 +81,6 @@ public final class Hosts {
                 .toList();
     }
 
-    static final String TOO_OLD = "its version is too old";
-
     /** Returns why a host cannot get an order. */
     static Optional<String> obstacle(HostEntry host) {
         return switch (host.state()) {
@@ -90,7 +88,7 @@ public final class Hosts {
             case CHOOSING -> Optional.of("it has no subnet yet");
             case REFUSED -> Optional.of("its claim is refused");
             case REMOVED -> Optional.of("it was removed");
-            case ALIVE -> host.node().key().isEmpty() ? Optional.of(TOO_OLD) : Optional.empty();
+            case ALIVE -> Optional.empty();
         };
     }
 }

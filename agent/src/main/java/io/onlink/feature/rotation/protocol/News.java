@@ -89,9 +89,7 @@ final class News {
         NodeName self = parts.self().name();
         List<HostEntry> ring = new ArrayList<>(parts.hosts().all());
         ring.removeIf(host -> Hosts.obstacle(host).isPresent());
-        parts.hosts().removed().stream()
-                .filter(host -> host.node().key().isPresent())
-                .forEach(ring::add);
+        ring.addAll(parts.hosts().removed());
         ring.sort(Comparator.comparing((HostEntry host) -> host.name().compareTo(self) < 0)
                 .thenComparing(HostEntry::name));
         return ring;

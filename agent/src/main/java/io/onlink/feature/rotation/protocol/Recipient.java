@@ -139,7 +139,7 @@ public final class Recipient {
                 case REMOVE -> remove(order, sender);
                 case FORGET -> forget(order);
                 case PROMISE, INSTALL, USE, RETIRE -> rotate(order, signed, sender);
-                case UNRECOGNIZED -> throw new Refusal(Hosts.TOO_OLD, false);
+                case UNRECOGNIZED -> throw new Refusal("its version is too old", false);
             }
         } catch (Refusal e) {
             receipt.setRefusal(String.valueOf(e.getMessage())).setSuperseded(e.superseded);

@@ -73,12 +73,10 @@ class LocalClaimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {ClaimPolicy.MAX_COUNT - 1, ClaimPolicy.MAX_COUNT})
-    void highestGenerationDoesNotOverflow(long highest) {
+    void forgedGenerationNearTheMaximumIsNotFollowed(long highest) {
         receive(formerRun(highest, ClaimPolicy.MAX_COUNT));
         claim.reconsider(List.of(), true);
-        assertThat(claim.now())
-                .isEqualTo(SELF.ranked(ClaimPolicy.MAX_COUNT, ClaimPolicy.MAX_COUNT)
-                        .claiming(SELF.subnets(), true));
+        assertThat(claim.now()).isEqualTo(SELF.ranked(1, ClaimPolicy.MAX_COUNT).claiming(SELF.subnets(), true));
         assertThat(RULES.refuse(claim.now())).isEmpty();
         assertThat(claim.reconsider(List.of(), true)).isFalse();
     }
@@ -160,9 +158,9 @@ class LocalClaimTest {
 
     /** A claim after the first complete view, in which these hosts use its name. */
     private static LocalClaim joined(Advertisement... namesakes) {
-        LocalClaim claim = new LocalClaim(SELF.ranked(1, 5), RULES);
+        LocalClaim claim = new LocalClaim(SELF, RULES);
         claim.others(new MembershipSnapshot(List.of(namesakes), Set.of(), List.of(), true), List.of());
-        claim.reconsider(List.of(), true);
+        claim.reconsider(Claims.of("b 172.16.165.244 10.42.2.0/24 @4"), true);
         return claim;
     }
 

@@ -108,7 +108,7 @@ class NodeKeyCheckTest {
         members.restore(List.of(b), Duration.ofHours(1), now);
         Advertisement complete = KeyedClaim.of(B, keyOfB)
                 .run(50, 5)
-                .features(Set.of(Feature.BASELINE))
+                .features(Set.of(Feature.BASELINE, Feature.DNS))
                 .signed();
 
         assertThat(hear(complete)).containsExactly(complete);

@@ -43,13 +43,13 @@ class EspMessageTest {
     void onlyTheNodeKeySignsAndOnlyForOnePairOfRuns() {
         SplittableRandom random = new SplittableRandom(1);
         NodeKeyPair keys = NodeKeyPair.generate(random);
-        Advertisement released = Claims.one("b 172.16.0.2 10.42.2.0/24");
-        Advertisement b = released.identified(new Identity(keys.key(), 0, Ipv4.ANY));
+        Advertisement keyless = Claims.one("b 172.16.0.2 10.42.2.0/24");
+        Advertisement b = keyless.identified(new Identity(keys.key(), 0, Ipv4.ANY));
         byte[] signed = MESSAGE.signed(keys, b.boot(), 7);
 
         assertThat(EspMessage.isFrom(b, 7, signed)).isTrue();
         assertThat(EspMessage.decode(signed)).contains(MESSAGE);
-        assertThat(EspMessage.isFrom(released, 7, MESSAGE.encode())).isTrue();
+        assertThat(List.of(MESSAGE.encode(), signed)).noneMatch(bytes -> EspMessage.isFrom(keyless, 7, bytes));
         assertThat(List.of(
                         MESSAGE.encode(),
                         MESSAGE.signed(NodeKeyPair.generate(random), b.boot(), 7),
