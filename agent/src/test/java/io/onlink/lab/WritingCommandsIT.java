@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A command that changes something exits with status 0 only if the state that the user asked for exists. The resource {@code
- * writing-commands.txt} has the cases, and explains its columns. They run as real commands against real agents.
+ * A command that changes something exits with status 0 only if the state that the user asked for exists. The resource
+ * {@code writing-commands.txt} has the cases, and explains its columns. They run as real commands against real agents.
  */
 class WritingCommandsIT {
     private static final List<String> CASES = List.of("typo", "nothing", "stopped", "twice", "repeat");
