@@ -1,5 +1,6 @@
 package io.onlink.cli.setup;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.StandardProtocolFamily;
@@ -14,7 +15,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** A fake agent that answers one request on {@code onlink.sock} with each of the given texts. */
+/**
+ * A fake agent that answers one request on {@code onlink.sock} with each of the given texts. It hangs up on further
+ * requests, so that a command does not wait for its timeout.
+ */
 public final class OneAnswer implements AutoCloseable {
     private final ServerSocketChannel server;
     private final List<CompletableFuture<String>> requests;
@@ -34,6 +38,9 @@ public final class OneAnswer implements AutoCloseable {
         for (int i = 0; i < answers.length; i++) {
             serve(answers[i], requests.get(i));
         }
+        while (server.isOpen()) {
+            serve("", new CompletableFuture<>());
+        }
     }
 
     private void serve(String answer, CompletableFuture<String> request) {
@@ -41,7 +48,11 @@ public final class OneAnswer implements AutoCloseable {
             InputStream in = Channels.newInputStream(client);
             StringBuilder received = new StringBuilder();
             while (received.indexOf("\r\n\r\n") < 0) {
-                received.append((char) in.read());
+                int next = in.read();
+                if (next < 0) {
+                    throw new EOFException("the request is incomplete: " + received);
+                }
+                received.append((char) next);
             }
             request.complete(received.toString());
             ByteBuffer bytes = ByteBuffer.wrap(answer.getBytes(StandardCharsets.UTF_8));
