@@ -126,7 +126,7 @@ find_subnet() {
   SUBNET[$1]=${BASH_REMATCH[1]} BRIDGE_IP[$1]=${BASH_REMATCH[2]}
 }
 
-# routes_to HOST PEER [GATEWAY]: whether the host has a route to the peer's subnet. Unreachable routes do not count.
+# routes_to HOST PEER [GATEWAY]: whether the host has a route to the peer's subnet.
 routes_to() { [[ $(on "$1" ip route show "${SUBNET[$2]}" type unicast) == ?*"${3:+ via $3 }"* ]]; }
 lacks_route() { lacks . on "$1" ip route show "${SUBNET[$2]}" type unicast >/dev/null; }
 
@@ -161,9 +161,9 @@ sync_monitors() {
 }
 monitor_prints() { ip_on "$1" "route add blackhole $2" "route del blackhole $2" && has_lines "$LAB_RUN/$1/monitor" "$2 " 1; }
 
-# no_route_changed HOST...: since watch_routes. Prints the changes. Unreachable routes do not count.
+# no_route_changed HOST...: since watch_routes. Prints the changes.
 no_route_changed() {
   local host
   sync_monitors "$@"
-  for host; do lacks '10\.42\.' sed '/ metric 4294967295/d' "$LAB_RUN/$host/monitor" || return; done
+  for host; do lacks '10\.42\.' cat "$LAB_RUN/$host/monitor" || return; done
 }
