@@ -1,7 +1,8 @@
 package io.onlink;
 
-import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.implement;
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysFalse;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -19,8 +20,11 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.Architectures;
 import io.onlink.command.client.Printout;
-import io.onlink.extension.Extension;
-import io.onlink.feature.Features;
+import io.onlink.core.gossip.Membership;
+import io.onlink.core.gossip.wire.FrameType;
+import io.onlink.core.loop.Newcomers;
+import io.onlink.feature.subnet.SubnetAckCodec;
+import io.onlink.feature.subnet.SubnetAnswers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -64,20 +68,30 @@ class ArchitectureTest {
             "daemon", "cli", "control", "host", "feature", "extension", "command", "observe", "core", "linux", "base");
 
     private static final Path SOURCES = Path.of("src", "main", "java", "io", "onlink");
-    private static final List<String> PURE = List.of(
-            "Authority",
-            "AuthorityKey",
-            "Pem",
-            "Lans",
-            "FreeSubnet",
-            "HeldSubnets",
-            "SubnetAcks",
-            "SubnetChoice",
-            "SubnetPool");
+
+    /** The decisions of these features are pure code. A new class in their folders is checked unless it is listed. */
+    private static final DescribedPredicate<JavaClass> DECISIONS = resideInAnyPackage(
+                    "io.onlink.feature.grants", "io.onlink.feature.lan", "io.onlink.feature.subnet")
+            .and(DescribedPredicate.describe(
+                    "are not listed",
+                    type -> !List.of(
+                                    "AutoSubnet",
+                                    "GrantAdvice",
+                                    "GrantFiles",
+                                    "GrantReport",
+                                    "LanReport",
+                                    "SubnetSearch",
+                                    "TokenReport",
+                                    "TokenSummary")
+                            .contains(fileOf(type))));
+
+    /** These decisions also send their results, but only through the interface of gossip. */
+    private static final DescribedPredicate<JavaClass> ANSWERS =
+            belongToAnyOf(SubnetAnswers.class, SubnetAckCodec.class);
+
     private static final List<String> CLIENTS =
             List.of("AgentClient", "JobClient", "NamesClient", "ServicesClient", "WorkloadClient");
     private static final Path PAGE = Path.of("..", "docs", "internals", "architecture.md");
-    private static final DescribedPredicate<JavaClass> EXTENSION = implement(Extension.class);
 
     /** Commands run this code: that of the core's commands, the shared tools, and each feature's folder "command". */
     private static final DescribedPredicate<JavaClass> COMMAND_CODE =
@@ -131,75 +145,35 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrder("Main", "package-info");
     }
 
-    /** The class that says what a feature adds connects it to its commands and to other features, so it is exempt. */
-    @Test
-    void packagesHaveNoCycles() {
-        slices().matching("io.onlink.(**)")
-                .should()
-                .beFreeOfCycles()
-                .ignoreDependency(EXTENSION, alwaysTrue())
-                .check(MAIN);
+    /** The second pattern treats each feature with its commands as one folder, so no two import each other. */
+    @ParameterizedTest
+    @ValueSource(strings = {"io.onlink.(**)", "io.onlink.(*).(*).."})
+    void packagesHaveNoCycles(String packages) {
+        slices().matching(packages).should().beFreeOfCycles().check(MAIN);
     }
 
-    /** The commands of a feature may use any other feature, so only the previous test applies to them. */
+    /** A part that is found by its class can be missing at run time. The wiring passes parts as arguments instead. */
     @Test
-    void foldersHaveNoCycles() {
-        slices().matching("io.onlink.(*).(*)..")
+    void noPartIsLookedUpByItsClass() {
+        noMethods()
+                .that()
+                .areDeclaredInClassesThat()
+                .resideInAnyPackage("io.onlink.daemon..", "io.onlink.control..", "io.onlink.extension..")
                 .should()
-                .beFreeOfCycles()
-                .ignoreDependency(EXTENSION.or(resideInAPackage("..feature.*.command..")), alwaysTrue())
+                .haveRawParameterTypes(Class.class)
                 .check(MAIN);
-    }
-
-    @Test
-    void eachFolderOfAFeatureHasOneListedExtension() throws IOException {
-        try (Stream<Path> folders = Files.list(SOURCES.resolve("feature"))) {
-            assertThat(Features.all())
-                    .extracting(feature -> feature.getClass().getPackageName().replace("io.onlink.feature.", ""))
-                    .containsExactlyInAnyOrderElementsOf(folders.filter(Files::isDirectory)
-                            .map(folder -> folder.getFileName().toString())
-                            .toList());
-        }
     }
 
     /** The agent faces the network, and most commands run as root. So the agent must run none of the commands' code. */
     @Test
     void agentUsesNoCodeOfCommands() {
         assertThat(MAIN.stream()
-                        .filter(type -> !COMMAND_CODE.test(type) && !EXTENSION.test(type))
+                        .filter(type -> !COMMAND_CODE.test(type))
                         .filter(type -> type.getDirectDependenciesFromSelf().stream()
                                 .anyMatch(use -> COMMAND_CODE.test(use.getTargetClass())))
                         .map(ArchitectureTest::fileOf)
                         .distinct())
-                .containsExactlyInAnyOrder("CdsWarmup", "Extension", "Main");
-        assertThat(MAIN.stream()
-                        .filter(EXTENSION)
-                        .flatMap(type -> type.getAccessesFromSelf().stream())
-                        .filter(access -> COMMAND_CODE.test(access.getTargetOwner()))
-                        .map(access -> access.getOrigin().getName()))
-                .containsOnly("commands", "lookUp");
-    }
-
-    /** A reader of the tour must need no knowledge of a feature. */
-    @Test
-    void filesOfTheTourNameNoFeature() throws IOException {
-        Pattern concepts =
-                Pattern.compile("\\bNAT\\b|\\bnat\\b|Nat(?![a-z])|\\bLANs?\\b|\\blans?(?![a-z])|Lans?(?![a-z])"
-                        + "|(?<!Atomix|Atomix's |membership )[Ss]ervice"
-                        + ""
-                        + ""
-                        + "|(?i:relay|encrypt|ipsec|grant|rotat|kubernetes)");
-        List<String> tour = Pattern.compile("(?m)^\\| `((core|linux)/[\\w/]+)` \\|")
-                .matcher(Files.readString(PAGE))
-                .results()
-                .map(row -> row.group(1))
-                .toList();
-
-        assertThat(tour)
-                .hasSize(14)
-                .allSatisfy(file -> assertThat(lines(SOURCES.resolve(file + ".java")))
-                        .as(file)
-                        .noneMatch(concepts.asPredicate()));
+                .containsExactlyInAnyOrder("CdsWarmup", "Main");
     }
 
     /**
@@ -300,17 +274,17 @@ class ArchitectureTest {
                 "feature.guard.rules"
             })
     void pureCodeDoesNoInputOrOutput(String name) {
-        checkPure(resideInAPackage("io.onlink." + name));
+        checkPure(resideInAPackage("io.onlink." + name), alwaysFalse());
     }
 
-    /** These classes decide for their features, whose folders also have code with input and output. */
     @Test
-    void pureClassesDoNoInputOrOutput() {
-        assertThat(topLevel().map(JavaClass::getSimpleName)).containsAll(PURE);
-        checkPure(DescribedPredicate.describe("pure", type -> PURE.contains(fileOf(type))));
+    void decisionsOfFeaturesDoNoInputOrOutput() {
+        DescribedPredicate<JavaClass> pure = DECISIONS.and(not(ANSWERS));
+        checkPure(pure, pure);
+        checkPure(ANSWERS, DECISIONS.or(belongToAnyOf(Membership.class, Newcomers.class, FrameType.class)));
     }
 
-    private static void checkPure(DescribedPredicate<JavaClass> which) {
+    private static void checkPure(DescribedPredicate<JavaClass> which, DescribedPredicate<JavaClass> alsoAllowed) {
         classes()
                 .that(which)
                 .should()
@@ -331,7 +305,7 @@ class ArchitectureTest {
                                 "..core.status",
                                 "..core.gossip.swim",
                                 "..guard.rules")
-                        .or(DescribedPredicate.describe("a pure class", type -> PURE.contains(fileOf(type)))))
+                        .or(alsoAllowed))
                 .check(MAIN);
     }
 

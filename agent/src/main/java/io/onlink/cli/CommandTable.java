@@ -30,12 +30,23 @@ import io.onlink.command.call.Outcome;
 import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentLookup;
-import io.onlink.feature.Features;
+import io.onlink.feature.boot.command.BridgeCommand;
+import io.onlink.feature.encryption.command.RekeyCommand;
+import io.onlink.feature.grants.command.GrantCommands;
+import io.onlink.feature.grants.command.token.TokenCommands;
 import io.onlink.feature.grants.command.token.Tokens;
-import java.util.ArrayList;
+import io.onlink.feature.hostcheck.command.HideLinksCommand;
+import io.onlink.feature.kubernetes.command.KubernetesCommand;
+import io.onlink.feature.names.command.NamesCommand;
+import io.onlink.feature.rotation.command.RotationCommands;
+import io.onlink.feature.services.command.ServiceCommands;
+import io.onlink.feature.services.command.containers.ContainersCommand;
+import io.onlink.feature.subnet.command.RenumberCommand;
+import io.onlink.feature.workload.command.NetworkCommand;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /** Defines the commands of the core, with their options and help texts, and adds the commands of the features. */
 final class CommandTable {
@@ -277,9 +288,23 @@ final class CommandTable {
                 new Command("cleanup", Command.RARE, CLEANUP, HostCommands::cleanup, """
                         Remove what a stopped agent left on this host.
                         $ onlink leave; onlink cleanup"""));
-        List<Command> all = new ArrayList<>(commands);
-        Features.all().forEach(feature -> all.addAll(feature.commands()));
-        all.sort(Comparator.comparing(command -> ORDER.indexOf(command.name())));
+        List<Command> all = Stream.of(
+                        commands,
+                        BridgeCommand.COMMANDS,
+                        ContainersCommand.COMMANDS,
+                        GrantCommands.COMMANDS,
+                        HideLinksCommand.COMMANDS,
+                        KubernetesCommand.COMMANDS,
+                        NamesCommand.COMMANDS,
+                        NetworkCommand.COMMANDS,
+                        RekeyCommand.COMMANDS,
+                        RenumberCommand.COMMANDS,
+                        RotationCommands.COMMANDS,
+                        ServiceCommands.COMMANDS,
+                        TokenCommands.COMMANDS)
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(command -> ORDER.indexOf(command.name())))
+                .toList();
         return new Command("onlink", "", all, """
                 Connects this host to an IPIP mesh: keeps routes to the subnets of all other nodes.
                 'onlink help' lists the common commands, and 'onlink help --all' lists all.

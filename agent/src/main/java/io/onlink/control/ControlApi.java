@@ -17,16 +17,11 @@ import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
 import io.onlink.extension.PageText;
-import io.onlink.extension.Subsystems;
-import io.onlink.feature.Features;
-import io.onlink.feature.guard.PacketGuard;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.guard.rules.GuardCounts;
-import io.onlink.feature.hostcheck.HostChecks;
-import io.onlink.feature.nat.PublicAddress;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SeedReport;
 import io.onlink.feature.workload.WorkloadPage;
-import io.onlink.feature.workload.Workloads;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
@@ -36,7 +31,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -63,7 +58,9 @@ public final class ControlApi implements AutoCloseable {
     private final Config config;
     private final Path socket;
     private final Agent agent;
-    private final Subsystems subsystems;
+    private final List<Subsystem> subsystems;
+    private final SeedReport seeds;
+    private final Optional<Ipv4> publicIp;
     private final LoopWatchdog watchdog;
     private final ProblemLog problems;
     private final HttpServer server;
@@ -73,6 +70,7 @@ public final class ControlApi implements AutoCloseable {
     private final StrictReadiness strict = new StrictReadiness(StrictReadiness::forwards);
     private final Set<Ipv4> listening = new HashSet<>();
     private volatile Optional<Ipv4> tunnelAddress = Optional.empty();
+    private volatile Optional<Member> member = Optional.empty();
     private volatile boolean restarting;
 
     /** What the pages need from the running agent. Any thread may call these methods. */
@@ -89,14 +87,38 @@ public final class ControlApi implements AutoCloseable {
         CompletionStage<Response> requestRenumber(NodeStatus status);
     }
 
-    /** Builds the pages. No socket or port is opened before {@link #open}. */
+    /**
+     * Holds what the pages can show only after this host has joined the mesh. Any thread may call the suppliers.
+     *
+     * @param forwards gives whether this host forwards the packets of workloads, or nothing until that is checked
+     * @param traffic gives the traffic with each peer, by node IP
+     */
+    public record Member(
+            Roster roster,
+            MeshApi mesh,
+            Supplier<Optional<Boolean>> forwards,
+            Supplier<Optional<WorkloadPage>> workloads,
+            Supplier<Map<Ipv4, GuardCounts.Traffic>> traffic) {}
+
+    /**
+     * Builds the pages. No socket or port is opened before {@link #open}.
+     *
+     * @param subsystems is a live view of the agent's subsystems, which grows while the agent starts
+     * @param publicIp the public address that this run advertises, if that is not its node IP
+     * @param featurePages creates the pages of the features, which get this host's status from its argument
+     */
     public ControlApi(
             Config config,
             Agent agent,
-            Subsystems subsystems,
+            List<Subsystem> subsystems,
+            SeedReport seeds,
+            Optional<Ipv4> publicIp,
+            Function<Supplier<NodeStatus>, List<Endpoint>> featurePages,
             LoopWatchdog watchdog,
             AgentMetrics metrics,
             History history) {
+        this.seeds = seeds;
+        this.publicIp = publicIp;
         this.config = config;
         this.socket = config.runDir().resolve("onlink.sock");
         this.agent = agent;
@@ -106,7 +128,8 @@ public final class ControlApi implements AutoCloseable {
         metrics.add(to -> status(new NodeStatus.Builder(agent.self(), false).errorsOnly()).causes().stream()
                 .filter(problem -> !problem.isNote())
                 .forEach(error -> to.add(Metric.PROBLEMS, 1, error.code().label())));
-        TrafficRates rates = new TrafficRates(this::traffic);
+        TrafficRates rates = new TrafficRates(
+                () -> member.map(joined -> joined.traffic.get()).orElse(Map.of()));
         List<Endpoint> own = List.of(
                 new Endpoint("GET", "/livez", true, this::live),
                 new Endpoint("GET", "/readyz?strict", true, this::strictlyReady),
@@ -158,10 +181,8 @@ public final class ControlApi implements AutoCloseable {
                         paths("/v1/paths", status -> Response.lines(200, StatusPage.paths(status))),
                         paths("/v1/paths.tty", status -> Response.lines(200, StatusTable.paths(status))),
                         paths("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
-                        MeshApi.endpoints(() -> subsystems.find(MeshApi.class)),
-                        Features.all().stream()
-                                .flatMap(feature -> feature.pages(config, subsystems, () -> status(false)).stream())
-                                .toList())
+                        MeshApi.endpoints(() -> member.map(Member::mesh)),
+                        featurePages.apply(() -> status(false)))
                 .flatMap(List::stream)
                 .toList();
         this.server = new HttpServer(all);
@@ -182,10 +203,7 @@ public final class ControlApi implements AutoCloseable {
     }
 
     private int members() {
-        return subsystems
-                .find(Roster.class)
-                .map(roster -> roster.members().size())
-                .orElse(0);
+        return member.map(joined -> joined.roster.members().size()).orElse(0);
     }
 
     /** Returns two endpoints: {@code path} shows all peers, and {@code path/to/NAME} shows one peer. */
@@ -212,7 +230,7 @@ public final class ControlApi implements AutoCloseable {
         problems.current().stream()
                 .filter(problem -> problem.code() != Code.LOOP_HANGS)
                 .forEach(status::problem);
-        subsystems.all().forEach(subsystem -> subsystem.describe(status));
+        subsystems.forEach(subsystem -> subsystem.describe(status));
         return status.build();
     }
 
@@ -246,69 +264,41 @@ public final class ControlApi implements AutoCloseable {
 
     /** Returns how far the start has come. A restarting run reports WORKING, so it does not answer for the next run. */
     private Progress progress(NodeStatus status) {
-        Optional<Boolean> forwards =
-                subsystems.find(HostChecks.class).map(HostChecks::forwards).orElse(Optional.of(true));
+        Optional<Boolean> forwards = member.map(joined -> joined.forwards.get()).orElse(Optional.of(true));
         return restarting
                 ? new Progress(Progress.Stage.WORKING, "", List.of())
-                : ProgressPage.of(
-                        status,
-                        subsystems.find(SeedReport.class).map(SeedReport::seeds).orElse(List.of()),
-                        forwards);
+                : ProgressPage.of(status, seeds.seeds(), forwards);
     }
 
     /** Answers whether this host hears a member: 409 if it is out of the mesh, and 503 if it is too early to say. */
     private Response connected(NodeStatus status) {
-        Optional<SeedReport> seeds = subsystems.find(SeedReport.class);
         if (status.problems().stream().anyMatch(problem -> problem.code() == Code.PUBLIC_IP)) {
             return Response.text(409, "wrong address");
-        } else if (seeds.filter(SeedReport::hearsMember).isPresent()) {
+        } else if (seeds.hearsMember()) {
             return Response.text(200, "connected");
         }
-        return seeds.map(SeedReport::isStarting).orElse(true)
-                ? Response.text(503, "starting")
-                : Response.text(409, "alone");
-    }
-
-    private Optional<WorkloadPage> workloads() {
-        return subsystems.find(Workloads.class).flatMap(Workloads::page);
-    }
-
-    /** Returns the traffic with each peer: the counts of the packet guard plus those of the fast path. */
-    private Map<Ipv4, GuardCounts.Traffic> traffic() {
-        Map<Ipv4, GuardCounts.Traffic> all = new HashMap<>(
-                subsystems.find(PacketGuard.class).map(PacketGuard::traffic).orElse(Map.of()));
-        subsystems
-                .find(PacketGuard.Shortcut.class)
-                .ifPresent(fast -> fast.traffic()
-                        .forEach((peer, more) -> all.computeIfPresent(peer, (key, normal) -> normal.plus(more))));
-        return all;
+        return seeds.isStarting() ? Response.text(503, "starting") : Response.text(409, "alone");
     }
 
     private Response explain(String address, boolean json) {
         return new Explanation(
                         status(false),
                         config.overlay(),
-                        workloads(),
-                        subsystems.all(),
+                        member.flatMap(joined -> joined.workloads.get()),
+                        subsystems,
                         Explanation.kernel(config.tunnel()))
                 .response(address, json);
     }
 
     private Map<Ipv4, Ipv4> publicIps() {
-        return subsystems
-                .find(Roster.class)
-                .map(Roster::publicIps)
-                .or(() -> subsystems
-                        .find(PublicAddress.class)
-                        .flatMap(PublicAddress::advertised)
-                        .map(address -> Map.of(agent.self().nodeIp(), address)))
+        return member.map(joined -> joined.roster.publicIps())
+                .or(() -> publicIp.map(address -> Map.of(agent.self().nodeIp(), address)))
                 .orElse(Map.of());
     }
 
     /** Answers {@code /v1/invite} with two lines: the {@link Roster#witnesses}, and the state directory. */
     private Response invite() {
-        List<String> witnesses =
-                subsystems.find(Roster.class).map(Roster::witnesses).orElse(List.of());
+        List<String> witnesses = member.map(joined -> joined.roster.witnesses()).orElse(List.of());
         return Response.lines(200, String.join(" ", witnesses) + "\n" + config.stateDir());
     }
 
@@ -337,6 +327,11 @@ public final class ControlApi implements AutoCloseable {
     public void open() throws IOException {
         server.bindUnix(socket);
         check();
+    }
+
+    /** Lets the pages show the mesh. Until this call, those that need it answer with the status 503. */
+    public void joined(Member parts) {
+        member = Optional.of(parts);
     }
 
     /** Listens on the tunnel address too if this host is behind shared NAT, where members reach metrics only there. */

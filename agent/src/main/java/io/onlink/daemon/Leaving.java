@@ -6,8 +6,6 @@ import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
-import io.onlink.extension.Subsystems;
-import io.onlink.feature.workload.Workloads;
 import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
@@ -32,22 +30,20 @@ final class Leaving {
     private Leaving() {}
 
     /** Leaves the mesh and removes this host's routes. */
-    static Response member(Startup startup, Subsystems subsystems, Daemon.Joined mesh, Reconciler reconciler) {
+    static Response member(Startup startup, List<Subsystem> subsystems, Core.Joined mesh) {
         Config config = startup.config();
         boolean untold = mesh.membership().isAlone()
                 && !startup.register().members().isEmpty()
                 && !config.ephemeral()
                 && !config.kubernetes();
-        // From now on, no new container or VM may get an address from this host's subnet.
-        subsystems.find(Workloads.class).ifPresent(workloads -> workloads.leave(false));
         startup.memory().leave(startup.keys().keyring());
         mesh.peerCache().keep(List.of());
         startup.register().clear();
         startup.state().surrender();
         mesh.membership().leave();
-        subsystems.all().forEach(Subsystem::beforeLeave);
-        Response response = withdraw(reconciler);
-        subsystems.all().forEach(subsystem -> subsystem.leave(response.status() == 200));
+        subsystems.forEach(Subsystem::beforeLeave);
+        Response response = withdraw(mesh.reconciler());
+        subsystems.forEach(subsystem -> subsystem.leave(response.status() == 200));
         if (!untold) {
             return response;
         }
@@ -56,8 +52,8 @@ final class Leaving {
         return Response.text(response.status(), response.body().strip() + "\n" + warning);
     }
 
-    static Response withoutSubnet(Kernel kernel, Subsystems subsystems) throws KernelException {
-        subsystems.all().forEach(subsystem -> subsystem.leave(false));
+    static Response withoutSubnet(Kernel kernel, List<Subsystem> subsystems) throws KernelException {
+        subsystems.forEach(subsystem -> subsystem.leave(false));
         List<Failure> failures = kernel.apply(UnreachableRoutes.deleteAll(kernel.dump()));
         String text = "stopped; this host had no subnet yet";
         return failures.isEmpty()

@@ -28,7 +28,6 @@ import io.onlink.core.route.Protection;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.state.NodeStateFile;
-import io.onlink.feature.nat.NatMappings;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Kernel;
 import java.util.HashSet;
@@ -60,7 +59,7 @@ public final class Node {
     /**
      * Creates a node that has not joined yet, and counts this run in the state file.
      *
-     * @param protections what must cover a peer before its route exists, in the order of {@code Subsystems.Stage}
+     * @param protections what must cover a peer before its route exists, in the order in which a pass widens them
      * @param cachedPeers the peers of the previous run
      * @param random unpredictable in production, seeded in the simulation
      */
@@ -134,7 +133,7 @@ public final class Node {
 
     /** Creates this node's gossip on the sockets {@code io}. The node joins the mesh when the driver is started. */
     public GossipDriver gossip(GossipIo io, RejoinStore rejoinStore, Membership.Listener listener) {
-        return new GossipDriver(gossipSettings(), io, NatMappings::new, rejoinStore, listener, random);
+        return new GossipDriver(gossipSettings(), io, rejoinStore, listener, random);
     }
 
     /** Creates the sender of liveness probes, and lets gossip tell it of suspects. Call it before gossip starts. */

@@ -2,9 +2,6 @@ package io.onlink.daemon;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
-import io.onlink.extension.AgentParts;
-import io.onlink.extension.Extension;
-import io.onlink.extension.HostParts;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
 import io.onlink.feature.hostcheck.Coexistence;
@@ -12,7 +9,6 @@ import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import java.io.IOException;
 import java.util.Optional;
 
 /** Has the steps of an agent's start that touch the host. {@code CdsWarmup} overrides them to change nothing. */
@@ -36,11 +32,5 @@ public interface Platform {
     /** Returns the {@link Kernel} through which the agent makes all changes. */
     default Kernel kernel(LinuxKernel linux, OriginalState original) {
         return new RecordingKernel(linux, linux, original);
-    }
-
-    /** Lets a feature add the parts that need this host's subnets, and that change the host. */
-    default void prepare(Extension feature, AgentParts agent, HostParts host)
-            throws ExitException, KernelException, IOException {
-        feature.prepare(agent, host);
     }
 }

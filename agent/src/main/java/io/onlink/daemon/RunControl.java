@@ -11,13 +11,10 @@ import io.onlink.base.thread.Worker;
 import io.onlink.control.ControlApi;
 import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.EventQueue;
-import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.extension.Subsystem;
-import io.onlink.extension.Subsystems;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -155,8 +152,12 @@ public final class RunControl implements ControlApi.Agent {
         return 0;
     }
 
-    /** Finishes a stopped run without removing routes, so that traffic goes on. Returns the exit status. */
-    int stopped(Daemon.Joined mesh, Subsystems subsystems, NodeStateFile state) throws InterruptedException {
+    /**
+     * Finishes a stopped run without removing routes, so that traffic goes on. Returns the exit status.
+     *
+     * @param drain takes this host's instances of services out of DNS. It runs only if the whole host shuts down
+     */
+    int stopped(Core.Joined mesh, NodeStateFile state, Runnable drain) throws InterruptedException {
         End reason = reason();
         if (reason == End.RENUMBER) {
             state.surrender();
@@ -170,7 +171,7 @@ public final class RunControl implements ControlApi.Agent {
         if (given.onStop() == Config.OnStop.LEAVE && !reason.startsAgain()) {
             mesh.membership().leave();
         } else if (given.runDir().resolve(SHUTDOWN).toFile().delete()) {
-            handOver(mesh.agent(), subsystems);
+            handOver(mesh.agent(), drain);
         }
         LOG.info(
                 reason.startsAgain()
@@ -181,18 +182,13 @@ public final class RunControl implements ControlApi.Agent {
     }
 
     /**
-     * Withdraws this host's offers when the whole host shuts down. Its kernel answers liveness probes until the power
+     * Hands LANs and services over when the whole host shuts down. Its kernel answers liveness probes until the power
      * is off, so peers would otherwise keep it as their gateway after its services have ended.
      */
-    private static void handOver(Agent agent, Subsystems subsystems) throws InterruptedException {
-        boolean changed = agent.say((offered, view, late) -> {
-            Attachment rest = offered;
-            for (Subsystem subsystem : subsystems.all()) {
-                rest = subsystem.shutDown(rest, view, late);
-            }
-            return rest;
-        });
-        if (changed) {
+    private static void handOver(Agent agent, Runnable drain) throws InterruptedException {
+        // Without the setting dns, no systemd unit has drained the instances.
+        drain.run();
+        if (agent.handOverLansAndServices()) {
             Thread.sleep(LAST_ROUNDS.toMillis());
         }
     }

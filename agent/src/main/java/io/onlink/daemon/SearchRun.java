@@ -1,6 +1,5 @@
 package io.onlink.daemon;
 
-import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -14,6 +13,7 @@ import io.onlink.core.loop.EventQueue;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.feature.boot.EarlyAccess;
+import io.onlink.feature.nat.AddressQuestions;
 import io.onlink.feature.subnet.AutoSubnet;
 import io.onlink.feature.subnet.SubnetSearch;
 import io.onlink.feature.workload.Workloads;
@@ -28,13 +28,8 @@ import org.slf4j.LoggerFactory;
  * other hosts agree to its choice. That temporary membership then ends, and the agent starts as if the chosen subnet
  * were configured.
  */
-record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRouter router, Starter starter) {
+record SearchRun(Core core, Startup loaded, EventRouter router) {
     private static final Logger LOG = LoggerFactory.getLogger(SearchRun.class);
-
-    /** Starts one run of gossip, and the subsystems that use it. */
-    interface Starter {
-        void start(GossipSockets sockets, GossipDriver driver) throws KernelException, MembershipException;
-    }
 
     /**
      * Chooses a subnet if necessary. Returns the startup data with this host's subnets, or nothing if the agent has to
@@ -56,9 +51,9 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
             return Optional.of(loaded);
         }
         Workloads.removeFiles(loaded.config());
-        Node searching = loaded.node(version.version(), List.of(), loaded.kernel(), Carriers.PLAIN, List.of());
+        Node searching = loaded.node(core.version.version(), List.of(), loaded.kernel(), Carriers.PLAIN, List.of());
         GossipSockets sockets = new GossipSockets(searching.gossipSettings());
-        EventQueue events = shared.events();
+        EventQueue events = core.events;
         Optional<Prefix> chosen;
         try (GossipDriver driver =
                 searching.gossip(sockets, new RejoinFile(loaded.memory().directory()), router)) {
@@ -76,7 +71,7 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
                 events.pathsChanged();
                 return valid;
             });
-            starter.start(sockets, driver);
+            core.start(loaded, new Core.Gossip(sockets, driver), AddressQuestions.Adviser.NONE);
             chosen = search.run(events, this::duringSearch);
             if (chosen.isEmpty() || followsSeed()) {
                 driver.leave();
@@ -99,12 +94,12 @@ record SearchRun(Startup loaded, Daemon.Shared shared, Version version, EventRou
      */
     private boolean followsSeed() throws KernelException {
         Optional<Ipv4> other = loaded.host().otherNodeIp(loaded.kernel().dump(), loaded.links(), false);
-        other.ifPresent(source -> loaded.followSeed(source, shared.restart()));
+        other.ifPresent(source -> loaded.followSeed(source, core::restart));
         return other.isPresent();
     }
 
     private void duringSearch() {
-        shared.watchdog().passed(LoopWatchdog.ROUTES);
+        core.watchdog.passed(LoopWatchdog.ROUTES);
         try {
             loaded.unreachable().install(loaded.kernel());
             boolean unused = followsSeed();

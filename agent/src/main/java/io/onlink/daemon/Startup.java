@@ -34,7 +34,6 @@ import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.state.StoredKeys;
-import io.onlink.extension.HostParts;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.grants.GrantAdvice;
@@ -61,9 +60,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -88,6 +89,7 @@ public record Startup(
         GrantFiles grants,
         HostMemory memory,
         PublicAddress publicAddress,
+        SeedReport seeds,
         NodeStateFile state,
         Optional<AutoSubnet> autoSubnet,
         Encryption.Support encryption,
@@ -95,16 +97,19 @@ public record Startup(
     /**
      * Reads the key files and state files, and detects the node IP. If this method fails, it has added no routes,
      * except routes of type "unreachable" for peer subnets that an earlier run has stored.
+     *
+     * @param foundAddress keeps the detected public address from one run to the next
      */
-    static Startup load(Config config, Platform platform, Daemon.Shared shared)
+    static Startup load(Core core, Platform platform, AtomicReference<@Nullable Ipv4> foundAddress)
             throws ExitException, KernelException, MembershipException {
-        Resources resources = shared.resources();
+        Config config = core.config;
+        Resources resources = core.resources;
         LinuxKernel linux = resources.add(LinuxKernel.open(config.tunnel()));
         resources.add(platform.lock());
         // The run directory is checked before any state file, so that a user without permission gets only one error.
         HostSetup.prepareRunDir(config.runDir());
         StateDirectory disk = resources.add(StateDirectory.ofAgent(config.stateDir()));
-        shared.history().keepIn(disk);
+        core.history.keepIn(disk);
         OriginalState original = OriginalState.in(disk);
         Kernel kernel = platform.kernel(linux, original);
         UnreachablePrefixes.restore(config, kernel);
@@ -114,12 +119,12 @@ public record Startup(
         // belong to the current mesh. The node IP is then detected from the route to one of those addresses.
         ListFile<String> fingerprints = ListFile.fingerprints(disk);
         KeyProofs proofs = new KeyProofs(fingerprints.last(), fingerprints::keep);
-        KeyReloader keys = shared.subsystems().add(keys(config, disk, proofs, shared));
+        KeyReloader keys = core.add(keys(config, disk, proofs, core));
         HostMemory memory = new HostMemory(config, disk, FactsFile.MACHINE_ID);
         memory.returnWith(keys.keyring());
         Ipv4 nodeIp = host.nodeIp(memory.seeds());
         NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(disk, config.nodeName());
-        GrantFiles grants = shared.subsystems().provide(GrantFiles.read(config, nodeIp, nodeKey.key()));
+        GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
         GrantAdvice advice = GrantAdvice.of(config, nodeIp);
         Exclusions exclusions = exclusions(
                 disk,
@@ -131,7 +136,7 @@ public record Startup(
                         KnownNode.Granted.of(grants.grant()),
                         0));
         HostRegister register = new HostRegister(
-                ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(shared.history()));
+                ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(core.history));
 
         // This host's subnets are determined after its grant has been read, because the grant limits the choice. All
         // later steps depend on these subnets or on the node IP.
@@ -139,27 +144,25 @@ public record Startup(
         NodeStateFile state = new NodeStateFile(disk, new NodeName(config.nodeName()));
         AutoSubnet auto = null;
         if (config.autoSubnet().isPresent()) {
-            auto = shared.subsystems()
-                    .add(new AutoSubnet(config, grants.verified(), state.subnets(memory.isSameMachine(nodeIp)), linux));
+            auto = core.add(
+                    new AutoSubnet(config, grants.verified(), state.subnets(memory.isSameMachine(nodeIp)), linux));
         }
         TunnelSettings links = host.links(nodeIp, auto == null ? config.subnets() : auto.subnets(auto.first()));
         platform.checkFirstStart(config, kernel, linux);
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
-        Encryption.Support encryption = shared.subsystems().provide(Encryption.check(config, linux, nodeIp));
-        UnreachablePrefixes unreachable = shared.subsystems()
-                .add(new UnreachablePrefixes(config, links, disk, register, () -> NameServers.of(Path.of("/"))));
-        PublicAddress publicAddress = publicAddress(config, nodeIp, nodeKey.key(), grants, memory, shared);
-        shared.subsystems()
-                .add(new SeedReport(
-                        config,
-                        memory.seeds(),
-                        publicAddress.advertised().orElse(nodeIp),
-                        config.authority().isPresent() ? Optional.of(advice.reconnection()) : Optional.empty(),
-                        memory.facts(),
-                        new SeedReport.Surroundings(
-                                place -> !keys.usesRetiredKey(place.ip()) && SeedReport.accepts(place),
-                                System::nanoTime),
-                        shared.history()));
+        Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
+        UnreachablePrefixes unreachable =
+                core.add(new UnreachablePrefixes(config, links, disk, register, () -> NameServers.of(Path.of("/"))));
+        PublicAddress publicAddress = publicAddress(config, nodeIp, nodeKey.key(), grants, memory, core, foundAddress);
+        SeedReport seeds = core.add(new SeedReport(
+                config,
+                memory.seeds(),
+                publicAddress.advertised().orElse(nodeIp),
+                config.authority().isPresent() ? Optional.of(advice.reconnection()) : Optional.empty(),
+                memory.facts(),
+                new SeedReport.Surroundings(
+                        place -> !keys.usesRetiredKey(place.ip()) && SeedReport.accepts(place), System::nanoTime),
+                core.history));
         Startup startup = new Startup(
                 config,
                 links,
@@ -175,6 +178,7 @@ public record Startup(
                 grants,
                 memory,
                 publicAddress,
+                seeds,
                 state,
                 Optional.ofNullable(auto),
                 encryption,
@@ -197,28 +201,33 @@ public record Startup(
     }
 
     private static PublicAddress publicAddress(
-            Config config, Ipv4 nodeIp, NodeKey key, GrantFiles grants, HostMemory memory, Daemon.Shared shared) {
-        PublicAddress publicAddress = shared.subsystems()
-                .add(new PublicAddress(
-                        config,
-                        nodeIp,
-                        grants.verified(),
-                        Optional.ofNullable(shared.foundAddress().get()),
-                        config.sharedNat()
-                                ? Optional.of(Placeholder.of(key))
-                                : memory.facts().publicIp(nodeIp),
-                        address -> {
-                            shared.foundAddress().set(address);
-                            shared.restart().run();
-                        },
-                        shared.history()));
+            Config config,
+            Ipv4 nodeIp,
+            NodeKey key,
+            GrantFiles grants,
+            HostMemory memory,
+            Core core,
+            AtomicReference<@Nullable Ipv4> foundAddress) {
+        PublicAddress publicAddress = core.add(new PublicAddress(
+                config,
+                nodeIp,
+                grants.verified(),
+                Optional.ofNullable(foundAddress.get()),
+                config.sharedNat()
+                        ? Optional.of(Placeholder.of(key))
+                        : memory.facts().publicIp(nodeIp),
+                address -> {
+                    foundAddress.set(address);
+                    core.restart();
+                },
+                core.history));
         Optional<Ipv4> advertised = publicAddress.advertised();
         boolean hasOwnAddress = advertised.isPresent() && !config.sharedNat();
         memory.facts().keep(FactsFile.Fact.PUBLIC_IP, hasOwnAddress ? List.of(nodeIp, advertised.get()) : List.of());
         return publicAddress;
     }
 
-    private static KeyReloader keys(Config config, StateDirectory disk, KeyProofs proofs, Daemon.Shared shared)
+    private static KeyReloader keys(Config config, StateDirectory disk, KeyProofs proofs, Core core)
             throws ExitException {
         try {
             KeyFile file = config.insecure()
@@ -229,10 +238,10 @@ public record Startup(
                     file,
                     new KeyReloader.Directory(disk, storedKeys(config)),
                     proofs,
-                    shared.subsystems().all(),
-                    shared.events()::pathsChanged,
+                    core.subsystems(),
+                    core.events::pathsChanged,
                     config.authority().isPresent(),
-                    shared.history());
+                    core.history);
         } catch (BadKeyFile e) {
             throw ExitException.config(e.getMessage() + " (key-file), or use --insecure for a test without a key");
         }
@@ -269,6 +278,7 @@ public record Startup(
                 grants,
                 memory,
                 publicAddress,
+                seeds,
                 state,
                 autoSubnet,
                 encryption,
@@ -296,20 +306,6 @@ public record Startup(
     void keepSeedsReachable(Supplier<Set<Ipv4>> resolved) {
         unreachable.resolvedSeeds(() -> Stream.concat(host.detectedBy().stream(), resolved.get().stream())
                 .collect(Collectors.toSet()));
-    }
-
-    HostParts parts() {
-        return new HostParts(
-                links,
-                linux,
-                kernel,
-                original,
-                memory.directory(),
-                memory.facts(),
-                nodeKey,
-                keyProofs,
-                exclusions,
-                register);
     }
 
     ClaimPolicy rules() {

@@ -6,8 +6,6 @@ import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
-import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.linux.model.KernelException;
@@ -15,11 +13,10 @@ import io.onlink.observe.metrics.Readings;
 import io.onlink.observe.metrics.Source;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * A subsystem is a part of the agent that runs beside the loop. It learns what the loop has done from the report of
- * each pass. The {@link Extension} of its feature creates it, and connects it to other subsystems.
+ * each pass. {@code Wiring} creates it, and passes it the parts that it needs.
  */
 public interface Subsystem extends Source, AutoCloseable {
     /** Adds this subsystem's offers to what this host advertises. Each pass calls this, so it must not block. */
@@ -37,14 +34,6 @@ public interface Subsystem extends Source, AutoCloseable {
 
     /** Adds to the facts that {@code onlink explain} prints about a route. */
     default void explain(PeerStatus peer, PeerStatus.Route route, Map<String, Object> facts) {}
-
-    /**
-     * Returns {@code offered} without the offers that end because the whole host shuts down. {@code late} names the
-     * gateways that have not answered a liveness probe in time.
-     */
-    default Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
-        return offered;
-    }
 
     /** Is called when this host leaves the mesh, before its routes are removed, to stop work that needs them. */
     default void beforeLeave() {}

@@ -1,4 +1,4 @@
-/** A feature builds on these types. {@link io.onlink.extension.Extension} is the place to begin. */
+/** A feature builds on these types. {@link io.onlink.extension.Subsystem} is the place to begin. */
 @NullMarked
 package io.onlink.extension;
 

@@ -6,23 +6,28 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Version;
 import io.onlink.base.http.Response;
-import io.onlink.base.thread.Resources;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.command.client.ControlClient;
 import io.onlink.core.loop.EventQueue;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
+import io.onlink.daemon.FeaturePages;
 import io.onlink.daemon.RunControl;
 import io.onlink.extension.Subsystem;
-import io.onlink.extension.Subsystems;
+import io.onlink.feature.report.SeedReport;
+import io.onlink.observe.history.History;
 import io.onlink.observe.metrics.AgentMetrics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,14 +37,38 @@ class ControlApiTest {
 
     private final LoopWatchdog watchdog = new LoopWatchdog(Duration.ofSeconds(1), true);
 
+    @TempDir
+    private Path state;
+
+    private ControlApi api(Config config, AgentMetrics metrics, List<Subsystem> subsystems) {
+        History history = Statuses.history();
+        SeedReport seeds = new SeedReport(
+                config,
+                List.of(),
+                Ipv4.ANY,
+                Optional.empty(),
+                new FactsFile(StateDirectory.of(state)),
+                new SeedReport.Surroundings(place -> false, () -> 0),
+                history);
+        RunControl agent = new RunControl(config, new Version("0", "0"), new EventQueue());
+        return new ControlApi(
+                config,
+                agent,
+                subsystems,
+                seeds,
+                Optional.empty(),
+                status -> FeaturePages.endpoints(config, Optional::empty, status),
+                watchdog,
+                metrics,
+                history);
+    }
+
     @Test
     void aHangingLoopFailsBothHealthPages() throws Exception {
         Config config = FreshHost.reader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
-        Subsystems subsystems = new Subsystems(new Resources(), metrics);
-        Subsystem loop = subsystems.add(Statuses.loop(Status.STARTING, null));
-        RunControl agent = new RunControl(config, new Version("0", "0"), new EventQueue());
-        try (ControlApi api = new ControlApi(config, agent, subsystems, watchdog, metrics, Statuses.history())) {
+        Subsystem loop = Statuses.loop(Status.STARTING, null);
+        try (ControlApi api = api(config, metrics, List.of(loop))) {
             assertThat(api.live()).isEqualTo(Response.text(200, "alive"));
             assertThat(api.ready().status()).isEqualTo(503);
             loop.afterPass(Reports.of("event", 0, null, GOOD, new PassReport.Members(0, 0, 0, 0), false, List.of()));
@@ -60,8 +89,7 @@ class ControlApiTest {
     void scrapeCountsDropsAndReadsNoDetails() throws Exception {
         Config config = FreshHost.reader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
-        Subsystems subsystems = new Subsystems(new Resources(), metrics);
-        subsystems.add(new Subsystem() {
+        Subsystem dropping = new Subsystem() {
             @Override
             public void describe(NodeStatus.Builder to) {
                 if (to.isThorough()) {
@@ -71,9 +99,8 @@ class ControlApiTest {
                     to.problem(Code.GUARD_DROPS.error("the packet guard drops packets"));
                 }
             }
-        });
-        RunControl agent = new RunControl(config, new Version("0", "0"), new EventQueue());
-        try (ControlApi api = new ControlApi(config, agent, subsystems, watchdog, metrics, Statuses.history())) {
+        };
+        try (ControlApi api = api(config, metrics, List.of(dropping))) {
             assertThat(metrics.scrape("text/plain").lines().filter(line -> line.startsWith("onlink_problems")))
                     .containsExactly("onlink_problems{code=\"guard_drops\"} 1.0");
             assertThat(api.status().errors()).isEqualTo(2);
@@ -85,9 +112,7 @@ class ControlApiTest {
         Config config =
                 FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--http=off", "--run-dir=" + run), Map.of());
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
-        RunControl agent = new RunControl(config, new Version("0", "0"), new EventQueue());
-        try (ControlApi api = new ControlApi(
-                config, agent, new Subsystems(new Resources(), metrics), watchdog, metrics, Statuses.history())) {
+        try (ControlApi api = api(config, metrics, List.of())) {
             api.open();
             ControlClient user = new ControlClient(config.location().usersSocket());
 

@@ -14,7 +14,6 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.feature.nat.NatMappings;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -46,12 +45,7 @@ final class Liar {
                 lie,
                 new KeyFile(Path.of(args[0]), null).read());
         try (GossipDriver membership = new GossipDriver(
-                gossip,
-                new GossipSockets(gossip),
-                NatMappings::new,
-                new NoRejoinStore(),
-                new Deaf(),
-                new SecureRandom())) {
+                gossip, new GossipSockets(gossip), new NoRejoinStore(), new Deaf(), new SecureRandom())) {
             membership.start();
             new CountDownLatch(1).await();
         }

@@ -36,7 +36,6 @@ import io.onlink.core.state.StateDirectory;
 import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.grants.GrantFiles;
 import io.onlink.feature.nat.AddressQuestions;
-import io.onlink.feature.nat.NatMappings;
 import io.onlink.linux.NamespaceLock;
 import io.onlink.linux.model.KernelException;
 import java.io.IOException;
@@ -81,12 +80,7 @@ final class Farewell {
             GossipSockets sockets = new GossipSockets(settings);
             AddressQuestions.answerAt(sockets, AddressQuestions.Adviser.NONE);
             try (GossipDriver gossip = new GossipDriver(
-                    settings,
-                    sockets,
-                    NatMappings::new,
-                    new Places(config.stateDir()),
-                    (snapshot, at) -> {},
-                    new SecureRandom())) {
+                    settings, sockets, new Places(config.stateDir()), (snapshot, at) -> {}, new SecureRandom())) {
                 gossip.start();
                 if (AgentWait.until(() -> !gossip.isAlone(), PATIENCE)) {
                     LockSupport.parkNanos(SPREAD.toNanos());

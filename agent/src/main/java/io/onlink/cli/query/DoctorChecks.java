@@ -67,6 +67,7 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Neighbours;
 import io.onlink.linux.model.Via;
+import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.observe.history.History;
@@ -434,7 +435,7 @@ public final class DoctorChecks {
         problems.addAll(NetworkCheck.read(network, dump.links()).problems(config.kubernetes()));
         config.cni().map(directory -> CniFiles.others(directory, network)).ifPresent(problems::addAll);
         if (config.masquerade()) {
-            try (NatTable nat = new NatTable(new NetworkRules(config, links).scope(dump.links()))) {
+            try (NatTable nat = new NatTable(new NetworkRules(config, links, NftTable.EMPTY).scope(dump.links()))) {
                 nat.probe();
             } catch (KernelException e) {
                 problems.add(Code.MASQUERADE.error(e.text()));

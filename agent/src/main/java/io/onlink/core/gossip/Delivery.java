@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to other members, and receives their messages. It asks {@link Addressing} for the direct path, and
+ * Sends messages to other members, and receives their messages. It asks {@link NatMappings} for the direct path, and
  * adds a {@link Detours detour} if there is none or if it seems to be broken.
  *
  * <p>Gossip has two addresses for each member. The address in the member's record has no signature, so another member
@@ -31,7 +31,7 @@ public final class Delivery {
     private final Gossip gossip;
     private final Hearing hearing;
 
-    final Addressing addressing;
+    final NatMappings nat;
 
     /** Sends and forwards frames through helpers. Null unless this node advertises {@link Feature#DETOURS}. */
     private final @Nullable Detours detours;
@@ -68,18 +68,12 @@ public final class Delivery {
      */
     private record To(Contact member, Optional<Contact> direct, boolean copies) {}
 
-    Delivery(
-            GossipSettings settings,
-            GossipIo io,
-            Addressing.Factory addresses,
-            Gossip gossip,
-            Hearing hearing,
-            RandomGenerator random) {
+    Delivery(GossipSettings settings, GossipIo io, Gossip gossip, Hearing hearing, RandomGenerator random) {
         this.io = io;
         this.settings = settings;
         this.gossip = gossip;
         this.hearing = hearing;
-        this.addressing = addresses.create(settings.self(), this::runOf, io::now);
+        this.nat = new NatMappings(settings.self(), this::runOf, io::now);
         this.detours = settings.self().features().contains(Feature.DETOURS)
                 ? new Detours(io::now, new Helpers(), random)
                 : null;
@@ -89,10 +83,10 @@ public final class Delivery {
     void start(Runnable join) throws MembershipException {
         io.open(new Inbox());
         io.execute(() -> {
-            io.callsBack(addressing::callsBack);
-            settings.remembered().forEach(addressing::learn);
+            io.callsBack(nat::callsBack);
+            settings.remembered().forEach(nat::learn);
             join.run();
-            addressing.start(io, member -> tell(member, new Message.Ping(0, List.of())), gossip::overloadDelay);
+            nat.start(io, member -> tell(member, new Message.Ping(0, List.of())), gossip::overloadDelay);
         });
     }
 
@@ -108,7 +102,7 @@ public final class Delivery {
 
     /** Sends a ping to the address that the member has signed in its advertisement, never through a helper. */
     void ping(Advertisement advert) {
-        addressing.signed(advert).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
+        nat.signed(advert).ifPresent(place -> io.send(place, new Message.Ping(0, List.of())));
     }
 
     /**
@@ -125,12 +119,11 @@ public final class Delivery {
     }
 
     private To recorded(Contact member) {
-        return new To(member, addressing.of(member), true);
+        return new To(member, nat.of(member), true);
     }
 
     private To signed(Advertisement advert) {
-        return new To(
-                new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()), addressing.signed(advert), false);
+        return new To(new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()), nat.signed(advert), false);
     }
 
     private int send(To to, Message message, Attempt attempt) {
@@ -150,7 +143,7 @@ public final class Delivery {
             To to, FrameType type, Supplier<byte[]> payload, Attempt attempt, ToIntFunction<Contact> directly) {
         int bytes = to.direct.map(directly::applyAsInt).orElse(0);
         if (detours != null && to.direct.isEmpty()) {
-            detours.sendWithoutPath(to.member, type, payload, attempt, addressing.helpers());
+            detours.sendWithoutPath(to.member, type, payload, attempt, nat.helpers());
         } else if (detours != null && to.copies) {
             detours.sent(to.member, type, payload, attempt);
         }
@@ -164,13 +157,13 @@ public final class Delivery {
 
     /**
      * Returns the advertisement of the member with this boot id, from the last membership snapshot. If the member has
-     * joined since, decodes its advertisement now, but only if {@link Addressing} needs it to find a path.
+     * joined since, decodes its advertisement now, but only if {@link NatMappings} needs it to find a path.
      */
     private Optional<Advertisement> runOf(long boot) {
         return gossip.reported(boot)
                 .or(() -> Optional.ofNullable(gossip.member(boot))
-                        .filter(member -> addressing.needsAdvertisement(member.contact()))
-                        .map(member -> GossipMember.of(member, null, addressing::learn).advertisement));
+                        .filter(member -> nat.needsAdvertisement(member.contact()))
+                        .map(member -> GossipMember.of(member, null, nat::learn).advertisement));
     }
 
     /** Receives the frames that come straight from other members, and notes that their senders were heard. */
@@ -195,7 +188,7 @@ public final class Delivery {
 
         @Override
         public void heard(Contact from) {
-            addressing.heard(from);
+            nat.heard(from);
             if (detours != null) {
                 detours.heard(from);
             }
@@ -211,7 +204,7 @@ public final class Delivery {
             return runOf(boot)
                     .filter(advert -> advert.features().contains(Feature.DETOURS))
                     .flatMap(advert -> addressOf(boot))
-                    .flatMap(addressing::of)
+                    .flatMap(nat::of)
                     .orElse(null);
         }
 

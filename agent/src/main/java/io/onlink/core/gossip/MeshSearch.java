@@ -36,7 +36,7 @@ final class MeshSearch {
     private final Swim swim;
     private final Seeds seeds;
     private final RejoinPlaces rejoinPlaces;
-    private final Addressing addressing;
+    private final NatMappings nat;
     private final Consumer<LongConsumer> step;
     private final Runnable report;
     private Supplier<List<Contact>> seedAddresses = List::of;
@@ -65,14 +65,14 @@ final class MeshSearch {
             Swim swim,
             Seeds seeds,
             RejoinPlaces rejoinPlaces,
-            Addressing addressing,
+            NatMappings nat,
             Consumer<LongConsumer> step,
             Runnable report) {
         this.io = io;
         this.swim = swim;
         this.seeds = seeds;
         this.rejoinPlaces = rejoinPlaces;
-        this.addressing = addressing;
+        this.nat = nat;
         this.step = step;
         this.report = report;
     }
@@ -87,7 +87,7 @@ final class MeshSearch {
         seedAddresses = discovered;
         io.expect(this::expects);
         step.accept(now -> rejoin = rejoinPlaces.restore(remembered, now, random));
-        rejoinDirectly = rejoin.stream().map(addressing::nearest).toList();
+        rejoinDirectly = rejoin.stream().map(nat::nearest).toList();
         // Hosts behind shared NAT cannot be contacted, but they call by themselves.
         rejoining = !rejoin.isEmpty() || remembered.stream().anyMatch(Advertisement::isBehindSharedNat);
         contactSeeds();
@@ -179,11 +179,11 @@ final class MeshSearch {
     private Set<InetAddress> expectedAddresses() {
         Set<InetAddress> addresses = new HashSet<>();
         seeds.endpoints().forEach(seed -> addresses.add(Sockets.address(seed).getAddress()));
-        rejoin.forEach(place ->
-                addresses.add(Sockets.address(addressing.nearest(place)).getAddress()));
+        rejoin.forEach(
+                place -> addresses.add(Sockets.address(nat.nearest(place)).getAddress()));
         swim.members()
                 .forEach(member -> addresses.add(
-                        Sockets.address(addressing.nearest(member.contact())).getAddress()));
+                        Sockets.address(nat.nearest(member.contact())).getAddress()));
         return addresses;
     }
 }

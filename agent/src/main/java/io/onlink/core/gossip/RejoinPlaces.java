@@ -34,15 +34,15 @@ public final class RejoinPlaces {
 
     private final Swim swim;
     private final RejoinStore store;
-    private final Addressing addressing;
+    private final NatMappings nat;
 
     /** The addresses of lost short-lived members, the latest last. Only the last few stay rejoin targets. */
     private final Set<Contact> ephemeral = new LinkedHashSet<>();
 
     private volatile List<Contact> latest = List.of();
 
-    RejoinPlaces(Swim swim, RejoinStore store, Addressing addressing) {
-        this.addressing = addressing;
+    RejoinPlaces(Swim swim, RejoinStore store, NatMappings nat) {
+        this.nat = nat;
         this.swim = swim;
         this.store = store;
     }
@@ -58,9 +58,9 @@ public final class RejoinPlaces {
         List<Contact> known = Stream.of(
                         stored.isEmpty() ? ofPeers : stored,
                         ephemeral,
-                        ofPeers.stream().filter(addressing::isPlaceholder).toList())
+                        ofPeers.stream().filter(nat::isPlaceholder).toList())
                 .flatMap(Collection::stream)
-                .filter(place -> addressing.of(place).isPresent())
+                .filter(place -> nat.of(place).isPresent())
                 .distinct()
                 .collect(Collectors.toCollection(ArrayList::new));
         known.removeIf(swim.self().contact().anyBoot()::equals);
@@ -102,9 +102,9 @@ public final class RejoinPlaces {
         // Placeholders are not stored, because the next run could not recognize them. Only a neighbour can contact such
         // a host, so other hosts drop it as a target.
         Map<Boolean, List<Contact>> targets =
-                swim.rejoinTargets().stream().collect(Collectors.partitioningBy(addressing::isPlaceholder));
+                swim.rejoinTargets().stream().collect(Collectors.partitioningBy(nat::isPlaceholder));
         targets.getOrDefault(true, List.of()).stream()
-                .filter(place -> addressing.of(place).isEmpty())
+                .filter(place -> nat.of(place).isEmpty())
                 .forEach(swim::dropRejoinTarget);
         List<Contact> all = targets.getOrDefault(false, List.of());
         latest = List.copyOf(all.subList(Math.max(0, all.size() - MAX_FIRST), all.size()));

@@ -1,13 +1,15 @@
 package io.onlink.core.loop;
 
+import io.onlink.base.inet.Prefix;
 import io.onlink.core.gossip.swim.Lag;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.claim.Lan;
 import io.onlink.core.mesh.member.MemberTable;
 import io.onlink.core.route.ReconcileResult;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -119,19 +121,25 @@ public final class Agent {
         }
     }
 
-    /** Withdraws offers from this host's advertisement when the whole host shuts down. */
-    public interface LastWord {
-        /**
-         * Returns the part of {@code offered} that this host still advertises as it shuts down. {@code view} has the
-         * peers that could take over. {@code late} names the gateways among them that have missed a liveness probe.
-         */
-        Attachment apply(Attachment offered, PeerView view, Set<NodeName> late);
-    }
-
-    /** Lets {@code word} withdraw offers after {@link #run}. Returns whether this host's advertisement changed. */
-    public boolean say(LastWord word) {
+    /**
+     * Sends this host's last advertisement before the whole host shuts down. It has the present instances of services,
+     * and lacks each LAN that has another working gateway. Call this method after {@link #run} has returned.
+     *
+     * @return whether the advertisement has changed
+     */
+    public boolean handOverLansAndServices() {
         Attachment before = passes.advertiser.claim.now().attachment();
-        Attachment after = word.apply(before, passes.view(), members.yielding());
+        Set<NodeName> unfit = new HashSet<>(members.lateLanGateways());
+        unfit.add(passes.advertiser.claim.now().name());
+        List<Prefix> moved = passes.view().lans().stream()
+                .filter(lan -> lan.use() != Lan.Use.INVALID && !unfit.containsAll(lan.gateways()))
+                .map(Lan::prefix)
+                .filter(before.lans()::contains)
+                .toList();
+        if (!moved.isEmpty()) {
+            LOG.info("this host shuts down, and leaves {} to the other gateways", Prefix.joined(moved));
+        }
+        Attachment after = context.additions().offers().apply(before).without(moved);
         passes.advertiser.attach(after);
         return !after.equals(before);
     }

@@ -27,9 +27,10 @@ final class PeerSelection {
 
     /**
      * Caches which peers this host routes to ({@code view}), with the inputs of that decision, which rarely change.
-     * {@code yielding} names the silent gateways that should leave their LANs to a standby.
+     * {@code lateGateways} names the silent gateways that should leave their LANs to a standby.
      */
-    private record Decided(LocalConstraints here, List<Advertisement> adverts, Set<NodeName> yielding, PeerView view) {}
+    private record Decided(
+            LocalConstraints here, List<Advertisement> adverts, Set<NodeName> lateGateways, PeerView view) {}
 
     PeerSelection(
             NodeSettings settings, AgentContext context, MemberTable members, Admission admission, Adoption adoption) {
@@ -48,7 +49,8 @@ final class PeerSelection {
     PeerView select(Dump dump, Advertisement self, List<Advertisement> adverts, PeerView before) {
         LocalConstraints here = constraints(dump, self);
         if (decided == null || !decided.here.equals(here) || !hasDecided(adverts)) {
-            decided = new Decided(here, adverts, members.yielding(), PeerView.of(here, adverts, members::advertised));
+            decided = new Decided(
+                    here, adverts, members.lateLanGateways(), PeerView.of(here, adverts, members::advertised));
         }
         PeerView admitted = admission.isComplete() ? decided.view : adoption.withoutConflicts(decided.view, dump);
         List<Rejection> rejections = new ArrayList<>();
@@ -65,7 +67,9 @@ final class PeerSelection {
      * adverts} change, or when a silent gateway starts or stops leaving its LAN to a standby.
      */
     boolean hasDecided(List<Advertisement> adverts) {
-        return decided != null && decided.yielding.equals(members.yielding()) && decided.adverts.equals(adverts);
+        return decided != null
+                && decided.lateGateways.equals(members.lateLanGateways())
+                && decided.adverts.equals(adverts);
     }
 
     private LocalConstraints constraints(Dump dump, Advertisement self) {
@@ -75,7 +79,7 @@ final class PeerSelection {
         // even if they lie in a LAN that another peer advertises.
         members.absent().stream()
                 .map(Advertisement::nodeIp)
-                .filter(ip -> settings.rules().networks().accepted().stream().anyMatch(lan -> lan.contains(ip)))
+                .filter(ip -> settings.rules().lans().accepted().stream().anyMatch(lan -> lan.contains(ip)))
                 .forEach(reserved::add);
         List<String> ownLinks =
                 List.of(settings.links().tunnel(), settings.links().bridge());
@@ -132,7 +136,7 @@ final class PeerSelection {
      * agent's previous run has left a route to it, that route could divert the member's underlay traffic into a tunnel.
      */
     private boolean coversAMember(Prefix dst) {
-        return settings.rules().networks().accepted().stream().anyMatch(lan -> lan.contains(dst))
+        return settings.rules().lans().accepted().stream().anyMatch(lan -> lan.contains(dst))
                 && members.peers().stream().anyMatch(member -> dst.contains(member.nodeIp()));
     }
 }

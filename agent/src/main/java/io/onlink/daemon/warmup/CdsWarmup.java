@@ -8,13 +8,9 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.thread.Worker;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.command.client.ControlClient;
-import io.onlink.daemon.Daemon;
+import io.onlink.daemon.DryRun;
 import io.onlink.daemon.Platform;
-import io.onlink.extension.AgentParts;
-import io.onlink.extension.Extension;
-import io.onlink.extension.HostParts;
 import io.onlink.extension.original.OriginalState;
-import io.onlink.feature.Features;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -177,15 +173,14 @@ public final class CdsWarmup {
             "--run-dir=" + own,
             "--state-dir=" + own
         };
-        OnlinkCommand command = new OnlinkCommand(config -> new Daemon(
-                        config, build, dryRun(Ipv4.parse(nodeIp), Prefix.parse(subnet)), Features.all(), false)
-                .run());
+        OnlinkCommand command = new OnlinkCommand(
+                config -> DryRun.run(config, build, dryRun(Ipv4.parse(nodeIp), Prefix.parse(subnet))));
         Thread thread = Worker.thread("warmup-" + number, () -> command.run(arguments, Map.of()));
         thread.start();
         return thread;
     }
 
-    /** Returns a platform that takes no lock, writes nothing to the kernel, and skips {@link Extension#prepare}. */
+    /** Returns a platform that takes no lock, and writes nothing to the kernel. */
     private Platform dryRun(Ipv4 nodeIp, Prefix subnet) {
         return new Platform() {
             @Override
@@ -200,9 +195,6 @@ public final class CdsWarmup {
 
             @Override
             public void checkFirstStart(Config config, Kernel kernel, LinuxKernel linux) {}
-
-            @Override
-            public void prepare(Extension feature, AgentParts agent, HostParts host) {}
         };
     }
 

@@ -236,7 +236,4 @@ public final class AccessControl implements Subsystem {
         }
         reconciler.close();
     }
-
-    /** Access rules can refer to services, so they need the instances that run on this host. */
-    public record Instances(Supplier<List<Instance>> running) {}
 }

@@ -3,6 +3,7 @@ package io.onlink.feature.access;
 import io.onlink.base.config.AccessRule.Ports;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
+import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Json;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ip;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -111,5 +113,14 @@ public record AccessPage(Config config, NodeStatus status) {
             facts.put("host", problems);
         }
         return facts;
+    }
+
+    /** Returns the pages of {@code onlink explain --from}. */
+    public static List<Endpoint> endpoints(Config config, Supplier<NodeStatus> status) {
+        return List.of(
+                Endpoint.below(
+                        "/v1/access/", question -> new AccessPage(config, status.get()).response(question, false)),
+                Endpoint.below(
+                        "/v1/access.json/", question -> new AccessPage(config, status.get()).response(question, true)));
     }
 }

@@ -22,6 +22,7 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.LinkCounters;
 import io.onlink.linux.nft.NftTable;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>No lease may outlast a change of the routes, the packet guard, the access rules or the IPsec policies. So there
  * are no leases during a pass of the loop, and {@link #endLeases} follows each change of a policy.
  */
-public final class FastPath implements Subsystem, Protection, PacketGuard.Shortcut {
+public final class FastPath implements Subsystem, Protection {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Path KERNEL_VERSION = Path.of("/proc/sys/kernel/version");
     private static final Logger LOG = LoggerFactory.getLogger(FastPath.class);
@@ -70,6 +71,16 @@ public final class FastPath implements Subsystem, Protection, PacketGuard.Shortc
     private boolean closed;
 
     private record Parts(Leases leases, NftTable rules, Attachments links, Handover handover) {}
+
+    /** Returns the fast path if the settings ask for it. Otherwise removes the programs of an earlier run. */
+    public static Optional<FastPath> of(
+            Config config, Ipv4 nodeIp, PacketGuard guard, LinuxKernel linux, History history) throws KernelException {
+        if (!config.fastPath()) {
+            removeEarlierRun();
+            return Optional.empty();
+        }
+        return Optional.of(new FastPath(config, nodeIp, guard, linux.dump(), history));
+    }
 
     /** Loads the programs, and replaces those of an earlier run. Call it before the first pass of the loop. */
     public FastPath(Config config, Ipv4 nodeIp, PacketGuard guard, Dump dump, History history) throws KernelException {
@@ -148,7 +159,7 @@ public final class FastPath implements Subsystem, Protection, PacketGuard.Shortc
     }
 
     /** Removes the programs of an earlier run. A failure is only logged, because their leases end by themselves. */
-    public static void removeEarlierRun() {
+    private static void removeEarlierRun() {
         try {
             if (remove()) {
                 LOG.info("removed the programs of the fast path");
@@ -251,8 +262,7 @@ public final class FastPath implements Subsystem, Protection, PacketGuard.Shortc
         countedPlan = present;
     }
 
-    /** Returns the fast packets since the agent's start, by the peer's node IP. The bytes include outer headers. */
-    @Override
+    /** Returns the traffic with each peer, by node IP. These packets skip the packet guard and its counters. */
     public Map<Ipv4, Traffic> traffic() {
         try {
             return parts == null ? Map.of() : parts.leases.traffic();

@@ -335,10 +335,4 @@ public final class PacketGuard implements Subsystem, GuardReadings {
             guard.close();
         }
     }
-
-    /** Packets on a shortcut skip the guard, so the shortcut counts them itself. */
-    public interface Shortcut {
-        /** Returns the traffic with each peer, by node IP. */
-        Map<Ipv4, GuardCounts.Traffic> traffic();
-    }
 }

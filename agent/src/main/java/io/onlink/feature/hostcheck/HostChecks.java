@@ -1,13 +1,17 @@
 package io.onlink.feature.hostcheck;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.thread.Job;
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Hop;
 import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
+import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.FactsFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
@@ -15,6 +19,7 @@ import io.onlink.extension.Subsystem;
 import io.onlink.feature.path.probe.Forwarding;
 import io.onlink.linux.ChangeWatch;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
 import io.onlink.observe.metrics.Metric;
@@ -80,6 +85,27 @@ public final class HostChecks implements Subsystem {
         this.check = check;
         this.release = release;
         this.problems = new ProblemLog(history);
+    }
+
+    /** Returns the checks of a running agent. They read the kernel through a netlink socket of their own. */
+    public static HostChecks open(
+            Config config,
+            TunnelSettings links,
+            Carriers carriers,
+            FactsFile facts,
+            Consumer<Forwarding> probes,
+            History history)
+            throws KernelException {
+        LinuxKernel kernel = LinuxKernel.open(config.tunnel());
+        HostWatch watch = new HostWatch(kernel, links, carriers, config);
+        OldRoutes old = new OldRoutes(config, kernel, facts);
+        Check check = (result, paths) -> new Findings(
+                Stream.concat(
+                                watch.check(result.dump(), result.hops(), paths, false).stream(),
+                                old.check(result).stream())
+                        .toList(),
+                watch.forwarding());
+        return new HostChecks(check, probes, kernel::close, history);
     }
 
     @Override

@@ -3,10 +3,8 @@ package io.onlink.feature.lan;
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.PassReport;
-import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.Lan;
-import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
@@ -14,13 +12,10 @@ import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.ProblemLog;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /** Tells the operator which host is the gateway of each LAN, and why a LAN gets no route on this host. */
 public final class LanReport implements Subsystem {
@@ -101,22 +96,5 @@ public final class LanReport implements Subsystem {
             }
         }
         problems.current().forEach(to::problem);
-    }
-
-    /** Withdraws this host's offer of each LAN that has another working gateway, because the host shuts down. */
-    @Override
-    public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
-        Set<NodeName> unfit = new HashSet<>(late);
-        unfit.add(new NodeName(config.nodeName()));
-        List<Prefix> moved = view.lans().stream()
-                .filter(lan -> lan.use() != Lan.Use.INVALID && !unfit.containsAll(lan.gateways()))
-                .map(Lan::prefix)
-                .filter(offered.lans()::contains)
-                .toList();
-        if (!moved.isEmpty()) {
-            LoggerFactory.getLogger(LanReport.class)
-                    .info("this host shuts down, and leaves {} to the other gateways", Prefix.joined(moved));
-        }
-        return offered.without(moved);
     }
 }

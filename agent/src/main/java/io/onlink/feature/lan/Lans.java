@@ -38,11 +38,11 @@ public final class Lans {
     }
 
     /** Returns the policy that adds routes to LANs to a peer view. It accepts only LANs inside these ranges. */
-    public static ClaimPolicy.Networks accepting(List<Prefix> ranges) {
+    public static ClaimPolicy.LanPolicy accepting(List<Prefix> ranges) {
         return new Rule(List.copyOf(ranges));
     }
 
-    private record Rule(List<Prefix> accepted) implements ClaimPolicy.Networks {
+    private record Rule(List<Prefix> accepted) implements ClaimPolicy.LanPolicy {
         @Override
         public PeerView add(
                 PeerView view,
@@ -129,7 +129,7 @@ public final class Lans {
         if (lan.contains(here.self().nodeIp()) || local.stream().anyMatch(network -> network.contains(lan))) {
             return Lan.Use.CONNECTED;
         }
-        if (here.rules().networks().accepted().stream().noneMatch(accepted -> accepted.contains(lan))) {
+        if (here.rules().lans().accepted().stream().noneMatch(accepted -> accepted.contains(lan))) {
             return Lan.Use.NOT_ACCEPTED;
         }
         return local.isEmpty() ? Lan.Use.ROUTED : Lan.Use.COVERS_LOCAL;

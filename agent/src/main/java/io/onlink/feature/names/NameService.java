@@ -218,7 +218,4 @@ public final class NameService implements Subsystem {
     public void close() {
         job.close();
     }
-
-    /** The name server also answers for services. It gets their addresses in the format of hosts(5). */
-    public record ServiceAnswers(Supplier<String> hostsFile) {}
 }

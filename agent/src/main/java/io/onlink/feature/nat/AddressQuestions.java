@@ -38,7 +38,7 @@ public final class AddressQuestions implements GossipSockets.Observer {
     }
 
     /** Starts an {@link AddressCheck}, whose results come on the gossip thread. */
-    void check(Membership membership, Consumer<Optional<AddressCheck.Finding>> result) {
+    public void check(Membership membership, Consumer<Optional<AddressCheck.Finding>> result) {
         sockets.execute(() -> {
             GossipSettings settings = sockets.settings();
             AddressCheck started = new AddressCheck(

@@ -1,4 +1,4 @@
-/** Finds the public address of a host behind NAT, and decides where gossip packets for such hosts go. */
+/** Finds the public address of a host behind NAT, and reports on the hosts behind shared NAT. */
 @NullMarked
 package io.onlink.feature.nat;
 

@@ -1,5 +1,7 @@
 package io.onlink.feature.path;
 
+import io.onlink.base.config.Config;
+import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
@@ -10,14 +12,35 @@ import io.onlink.core.status.PeerStatus;
 import io.onlink.extension.PageText;
 import io.onlink.feature.path.probe.Pings;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** The pages of {@code onlink ping} and {@code onlink ip}. */
 public final class PingPage {
     private PingPage() {}
+
+    /** Returns the pages of {@code onlink ip} and {@code ping}. {@code paths} is empty until this host has joined. */
+    public static List<Endpoint> endpoints(
+            Config config, Supplier<NodeStatus> status, Supplier<Optional<PathSubsystem>> paths) {
+        return List.of(
+                Endpoint.below(
+                        "/v1/ip/",
+                        name -> address(status.get(), name, config.bridge().isPresent())),
+                // The status lists a path only after a pass of the loop, so the probes exist when a peer is pinged.
+                new Endpoint(
+                        "GET",
+                        "/v1/ping/",
+                        false,
+                        name -> ping(
+                                status.get(),
+                                name,
+                                (peer, family) -> paths.get().orElseThrow().ping(peer, family))));
+    }
 
     /** Answers with the address of the host {@code word}. "" means this host, whose bridge's address is preferred. */
     public static Response address(NodeStatus status, String word, boolean bridge) {

@@ -33,11 +33,11 @@ public final class KeysApi {
     private final Supplier<Optional<Rotations>> keys;
     private final Map<String, Transcript> jobs = new LinkedHashMap<>();
 
-    KeysApi(Supplier<Optional<Rotations>> keys) {
+    public KeysApi(Supplier<Optional<Rotations>> keys) {
         this.keys = keys;
     }
 
-    List<Endpoint> endpoints() {
+    public List<Endpoint> endpoints() {
         return List.of(
                 new Endpoint("POST", "/v1/keys/", false, rest -> CompletableFuture.completedStage(start(rest))),
                 Endpoint.below("/v1/job/", this::transcript));

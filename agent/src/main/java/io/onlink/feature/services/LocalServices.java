@@ -104,7 +104,7 @@ public final class LocalServices implements AutoCloseable {
      *
      * @param isIdle tells whether a restart would interrupt nothing, such as a change of the mesh key
      */
-    synchronized void restartBy(BooleanSupplier isIdle, Runnable restart) {
+    public synchronized void restartBy(BooleanSupplier isIdle, Runnable restart) {
         mayRestart = isIdle;
         newRun = restart;
     }

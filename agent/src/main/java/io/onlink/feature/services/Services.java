@@ -19,7 +19,6 @@ import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -51,13 +50,6 @@ public final class Services implements Subsystem {
     @Override
     public Attachment offer(Attachment attachment) {
         return attachment.offering(local.offered());
-    }
-
-    /** Drains all instances when the host shuts down. Without the setting {@code dns}, no systemd unit has done so. */
-    @Override
-    public Attachment shutDown(Attachment offered, PeerView view, Set<NodeName> late) {
-        var unused = local.drainUntilRestart();
-        return offer(offered);
     }
 
     @Override

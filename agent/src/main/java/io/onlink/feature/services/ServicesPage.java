@@ -24,7 +24,7 @@ public final class ServicesPage {
     private ServicesPage() {}
 
     /** Returns the endpoints. Until this host has a subnet, {@code services} is empty and they answer 503. */
-    static List<Endpoint> endpoints(Supplier<Optional<Services>> services) {
+    public static List<Endpoint> endpoints(Supplier<Optional<Services>> services) {
         Function<Function<Services, Response>, Response> page = render -> services.get()
                 .map(render)
                 .orElse(Response.text(503, "this host has no subnet yet; see 'onlink status'"));

@@ -35,17 +35,13 @@ public final class NetworkRules implements AutoCloseable {
     private boolean natWritten;
     private boolean natRemoved;
     private boolean forwardRemoved;
-    private NftTable addition = NftTable.EMPTY;
+    private final NftTable addition;
 
-    /** Changes nothing yet. */
-    public NetworkRules(Config config, TunnelSettings links) {
+    /** Changes nothing yet. {@code addition} has further rules for the table of the masquerading. */
+    public NetworkRules(Config config, TunnelSettings links, NftTable addition) {
+        this.addition = addition;
         this.config = config;
         this.links = links;
-    }
-
-    /** Sets further rules for the table of the masquerading. Call it before the table is first written. */
-    void addToNat(NftTable rules) {
-        addition = rules;
     }
 
     /** What {@code masquerade} translates on a host with these links. */

@@ -65,9 +65,9 @@ public final class NetworkSetup implements AutoCloseable {
     public record Result(boolean masquerading, boolean conflist, List<Problem> problems) {}
 
     /** Changes nothing yet. {@code natRestored} is called when another program had deleted the masquerading. */
-    public NetworkSetup(Config config, TunnelSettings links, Notes notes, Runnable natRestored) {
+    public NetworkSetup(Config config, TunnelSettings links, NftTable moreNatRules, Notes notes, Runnable natRestored) {
         this.natRestored = natRestored;
-        this.rules = new NetworkRules(config, links);
+        this.rules = new NetworkRules(config, links, moreNatRules);
         this.sysctls = new LinkSysctls(notes);
         this.files = new NetworkFiles(config.runDir(), config.stateDir());
         this.cni = config.cni();
@@ -85,11 +85,6 @@ public final class NetworkSetup implements AutoCloseable {
                 watched,
                 directory.toFile(),
                 directory.resolve(CniFiles.CONFLIST).toFile()));
-    }
-
-    /** Sets further rules for the table of the masquerading. Call it before the first {@link #apply}. */
-    void addToNat(NftTable addition) {
-        rules.addToNat(addition);
     }
 
     /** Changes when a file or a sysctl changes that {@link #apply} depends on, and of which the kernel sends no notification. */

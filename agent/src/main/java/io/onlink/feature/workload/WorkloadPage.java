@@ -1,6 +1,7 @@
 package io.onlink.feature.workload;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * What the commands say about the network of this host's workloads. The bridge's ports are read for each answer.
@@ -128,5 +130,19 @@ public record WorkloadPage(
             problems.add(Code.WORKLOAD.note(e.text()));
         }
         return problems;
+    }
+
+    /** Returns the page of {@code onlink network}. {@code current} is empty until this host has a subnet. */
+    public static List<Endpoint> endpoints(Supplier<Optional<WorkloadPage>> current) {
+        return List.of(Endpoint.below("/v1/network/", label -> {
+            Optional<ContainerRuntime> runtime = ContainerRuntime.of(label);
+            if (runtime.isEmpty()) {
+                return Response.text(404, "the runtimes are " + ContainerRuntime.labels());
+            }
+            return current.get()
+                    .map(page -> page.connect(runtime.get()))
+                    .orElse(Response.text(
+                            503, "this host has no subnet yet; 'onlink status' shows what the agent waits for"));
+        }));
     }
 }

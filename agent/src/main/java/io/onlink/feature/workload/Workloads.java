@@ -77,16 +77,12 @@ public final class Workloads implements Subsystem {
     private final ChangeWatch kernel = new ChangeWatch();
     private List<Long> lastStamps = List.of();
 
-    public Workloads(Config config, TunnelSettings links, Notes notes, History history) {
+    /** {@code moreNatRules} are written into the table of the masquerading, for the fast path. */
+    public Workloads(Config config, TunnelSettings links, NftTable moreNatRules, Notes notes, History history) {
         this.config = config;
         this.subnets = links.subnets();
-        this.setup = new NetworkSetup(config, links, notes, () -> natRestored(history));
+        this.setup = new NetworkSetup(config, links, moreNatRules, notes, () -> natRestored(history));
         this.problems = new ProblemLog(history);
-    }
-
-    /** Sets further rules for the table of the masquerading. Call it before the first pass. */
-    public void addToNat(NftTable rules) {
-        setup.addToNat(rules);
     }
 
     /** No repair is fast enough: the host resets a connection whose packet arrives while the table is missing. */
@@ -241,7 +237,4 @@ public final class Workloads implements Subsystem {
             kernel.close();
         }
     }
-
-    /** Another feature wants these rules in the table of the masquerading. */
-    public record NatRules(NftTable rules) {}
 }

@@ -8,12 +8,11 @@ import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.DevicePlan;
 import io.onlink.core.route.plan.LinkPlan;
 import io.onlink.core.status.Problem;
-import io.onlink.extension.Extension;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
-import io.onlink.feature.Features;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.encryption.xfrm.Xfrm;
+import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.guard.GuardBackend;
 import io.onlink.feature.hostcheck.firewall.Firewall;
 import io.onlink.feature.path.RelayTable;
@@ -240,8 +239,8 @@ public class Cleanup {
      * Prints what it did, and returns the exit status.
      */
     public static int workloads(AgentLocation agent) throws KernelException {
-        for (Extension feature : Features.all()) {
-            feature.cleanUp();
+        if (FastPath.remove()) {
+            System.out.println("removed: the programs of the fast path");
         }
         if (NatTable.remove()) {
             System.out.println("removed: masquerading");

@@ -10,7 +10,6 @@ import io.onlink.core.gossip.swim.Message;
 import io.onlink.core.gossip.swim.State;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
-import io.onlink.feature.nat.NatMappings;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -28,8 +27,7 @@ class BacklogTest {
     private static Duration delayAfterReadingFor(int... millis) throws MembershipException {
         ManualIo io = new ManualIo();
         GossipSettings settings = Node.settings(A);
-        try (GossipDriver a = new GossipDriver(
-                settings, io, NatMappings::new, new NoRejoinStore(), (mesh, at) -> {}, new Random(1))) {
+        try (GossipDriver a = new GossipDriver(settings, io, new NoRejoinStore(), (mesh, at) -> {}, new Random(1))) {
             a.start();
             for (int time : millis) {
                 io.backlog = Duration.ofMillis(time).toNanos();
@@ -52,8 +50,7 @@ class BacklogTest {
             reported.clear();
             mesh.alive().forEach(host -> reported.add(host.name().text()));
         };
-        try (GossipDriver a = new GossipDriver(
-                Node.settings(A), io, NatMappings::new, new NoRejoinStore(), listener, new Random(1))) {
+        try (GossipDriver a = new GossipDriver(Node.settings(A), io, new NoRejoinStore(), listener, new Random(1))) {
             a.start();
             hear(io, State.ALIVE);
             io.backlog = Duration.ofMillis(900).toNanos();
@@ -83,8 +80,8 @@ class BacklogTest {
     @Test
     void overloadedAgentOfASmallMeshReportsANewHostAtOnce() throws Exception {
         ManualIo io = new ManualIo();
-        try (GossipDriver a = new GossipDriver(
-                Node.settings(A), io, NatMappings::new, new NoRejoinStore(), (mesh, at) -> {}, new Random(1))) {
+        try (GossipDriver a =
+                new GossipDriver(Node.settings(A), io, new NoRejoinStore(), (mesh, at) -> {}, new Random(1))) {
             a.start();
             io.backlog = Duration.ofMillis(900).toNanos();
             io.receiver.message(new Contact(B.gossipIp(), B.gossipPort(), B.boot()), new Message.News(List.of()));

@@ -12,7 +12,6 @@ import io.onlink.core.gossip.swim.State;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
-import io.onlink.feature.nat.NatMappings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -27,7 +26,6 @@ class DeliveryTest {
     private final Delivery delivery = new Delivery(
             new GossipSettings(A.nodeIp(), 5114, List.of(), A, Node.KEYRING, List.of(), Optional.empty()),
             io,
-            NatMappings::new,
             new ForgedRecord(),
             new Hearing(() -> 0, () -> 0),
             new Random(1));

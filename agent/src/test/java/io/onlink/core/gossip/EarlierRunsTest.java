@@ -11,7 +11,6 @@ import io.onlink.core.gossip.swim.State;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.MembershipSnapshot;
-import io.onlink.feature.nat.NatMappings;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -43,8 +42,7 @@ class EarlierRunsTest implements Membership.Listener {
     private List<Long> hear(Advertisement... runs) throws MembershipException {
         ManualIo io = new ManualIo();
         Advertisement self = KeyedClaim.of("a 192.0.2.1 10.42.1.0/24", otherKey).signed();
-        try (GossipDriver a =
-                new GossipDriver(Node.settings(self), io, NatMappings::new, new NoRejoinStore(), this, random)) {
+        try (GossipDriver a = new GossipDriver(Node.settings(self), io, new NoRejoinStore(), this, random)) {
             a.start();
             List<Member> records = Stream.of(runs).map(EarlierRunsTest::record).toList();
             io.receiver.message(records.get(0).contact(), new Message.News(records));

@@ -16,7 +16,6 @@ import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Reachability;
-import io.onlink.feature.nat.NatMappings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -53,7 +52,7 @@ public final class Node implements AutoCloseable, Membership.Listener {
         this.self = self;
         GossipSettings settings = settings(self, seeds);
         this.sockets = new GossipSockets(settings);
-        this.membership = new GossipDriver(settings, sockets, NatMappings::new, store, this, new SecureRandom());
+        this.membership = new GossipDriver(settings, sockets, store, this, new SecureRandom());
     }
 
     /** Settings with the mesh key. Seeds are {@code host:port}. */

@@ -18,7 +18,6 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.MembershipSnapshot;
-import io.onlink.feature.nat.NatMappings;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,7 +50,7 @@ class ProofsTest implements Membership.Listener {
         Advertisement self = KeyedClaim.of("a 192.0.2.1 10.42.1.0/24", NodeKeyPair.generate(random))
                 .features(Set.of(Feature.DETOURS))
                 .signed();
-        a = new GossipDriver(Node.settings(self), io, NatMappings::new, new NoRejoinStore(), this, random);
+        a = new GossipDriver(Node.settings(self), io, new NoRejoinStore(), this, random);
         a.start();
     }
 

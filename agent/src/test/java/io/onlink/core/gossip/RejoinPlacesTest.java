@@ -8,7 +8,6 @@ import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Message;
 import io.onlink.core.gossip.swim.Swim;
 import io.onlink.core.mesh.Claims;
-import io.onlink.feature.nat.NatMappings;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

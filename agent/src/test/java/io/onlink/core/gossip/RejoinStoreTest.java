@@ -3,7 +3,6 @@ package io.onlink.core.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.core.gossip.swim.Contact;
-import io.onlink.feature.nat.NatMappings;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -40,7 +39,6 @@ class RejoinStoreTest extends LoopbackMesh {
         try (GossipDriver driver = new GossipDriver(
                 Node.settings(Node.claim(2, 2, 1, port)),
                 io,
-                NatMappings::new,
                 new InMemoryStore(places),
                 (snapshot, at) -> {},
                 new Random(1))) {

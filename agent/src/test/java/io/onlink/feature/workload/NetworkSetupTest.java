@@ -12,6 +12,7 @@ import io.onlink.extension.original.OriginalState;
 import io.onlink.feature.workload.NetworkSetup.Stage;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.linux.Namespace;
+import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.rtnetlink.Ipv6Forwarding;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.file.Files;
@@ -54,8 +55,8 @@ class NetworkSetupTest {
                 FreshHost.reader().read(all, Map.of("ONLINK_CONFIG", "/dev/null", "ONLINK_CNI", cni.toString()));
         TunnelSettings links =
                 new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true);
-        try (NetworkSetup setup =
-                        new NetworkSetup(config, links, OriginalState.in(directory.resolve("notes")), () -> {});
+        try (NetworkSetup setup = new NetworkSetup(
+                        config, links, NftTable.EMPTY, OriginalState.in(directory.resolve("notes")), () -> {});
                 LinuxKernel kernel = LinuxKernel.open("tunl0")) {
             return setup.apply(
                     Network.of(config, config.subnets(), mtu), kernel.dump().links(), stage);

@@ -22,6 +22,7 @@ import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.model.Table;
+import io.onlink.linux.nft.NftTable;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import java.net.DatagramPacket;
@@ -66,6 +67,7 @@ class WorkloadsTest {
             try (Workloads started = new Workloads(
                     config(),
                     new TunnelSettings("tunl0", config().subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true),
+                    NftTable.EMPTY,
                     OriginalState.in(directory),
                     history)) {
                 workloads = started;

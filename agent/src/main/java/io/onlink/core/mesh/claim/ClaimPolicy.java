@@ -15,10 +15,10 @@ import java.util.function.UnaryOperator;
  * @param overlay prefixes that subnets must lie in
  * @param minPrefixLength shortest prefix of a subnet, in bits
  * @param approver must allow each claim; empty if any member may claim anything
- * @param networks decides which LANs this host routes to, and through which gateway. It may differ from node to node
+ * @param lans decides which LANs this host routes to, and through which gateway. It may differ from node to node
  */
 public record ClaimPolicy(
-        List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<? extends Approver> approver, Networks networks) {
+        List<Prefix> overlay, PrefixLengths minPrefixLength, Optional<? extends Approver> approver, LanPolicy lans) {
     /** The highest generation or seniority of a valid claim. The limit only keeps forged values from overflowing. */
     public static final long MAX_COUNT = 1L << 62;
 
@@ -38,8 +38,8 @@ public record ClaimPolicy(
         boolean namesKey(Advertisement advert);
     }
 
-    /** Decides which host is the gateway of each LAN, and so gets the traffic for that network outside the overlay. */
-    public interface Networks {
+    /** Decides which host is the gateway of each LAN, and so gets the mesh's traffic for that LAN. */
+    public interface LanPolicy {
         /** Returns the prefixes of the setting {@code accept-lans}. A peer's LAN gets a route only inside them. */
         List<Prefix> accepted();
 

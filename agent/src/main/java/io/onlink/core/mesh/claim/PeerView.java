@@ -103,7 +103,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
 
     /**
      * Decides to which of the nodes in {@code adverts} this host routes, and why it refuses the other claims. {@code
-     * advertised} adjusts each host's seniority for the choice of gateways; see {@link ClaimPolicy.Networks#add}.
+     * advertised} adjusts each host's seniority for the choice of gateways; see {@link ClaimPolicy.LanPolicy#add}.
      */
     public static PeerView of(
             LocalConstraints here, Collection<Advertisement> adverts, UnaryOperator<Advertisement> advertised) {
@@ -125,7 +125,7 @@ public record PeerView(List<Peer> peers, List<Rejection> rejections, List<Lan> l
             }
         }
         local.rejections.sort(Comparator.comparing(Rejection::member).thenComparing(Rejection::text));
-        return here.rules().networks().add(new PeerView(peers, local.rejections), here, all, advertised);
+        return here.rules().lans().add(new PeerView(peers, local.rejections), here, all, advertised);
     }
 
     /** Refuses a peer's node IP or subnet that conflicts with this host's own addresses and networks. */

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class schedules liveness probes and judges their results, but does not send them. In identifiers, a
  * <em>question</em> is a liveness probe, and to <em>ask</em> is to send one. <em>Alone</em> means that this host seems
- * isolated. A silent gateway <em>yields</em> if it has not answered a liveness probe in time: another gateway of the
- * same outside network should then get that network's traffic.
+ * isolated. The silent gateway of a LAN is <em>late</em> if it has not answered a liveness probe in time. A standby
+ * gateway then gets the LAN's traffic.
  *
  * <p>Only the loop's thread uses this class. Times are arguments, in nanoseconds of a monotonic clock.
  */
@@ -303,10 +303,10 @@ public final class MemberTable {
     }
 
     private boolean answeredWhileSilent(Silent peer, Reachability answer, long now) {
-        boolean yielded = peer.yields;
+        boolean wasLate = peer.lateGateway;
         if (answer == Reachability.LATE) {
-            peer.yields = peer.advert.isGateway();
-            return peer.yields != yielded;
+            peer.lateGateway = peer.advert.isGateway();
+            return peer.lateGateway != wasLate;
         }
         PeerState.Reason verdict = judge(peer, answer, now);
         if (verdict instanceof Departure departure) {
@@ -318,7 +318,7 @@ public final class MemberTable {
             changes.add(new Change(peer.name(), PeerState.SILENT, PeerState.SILENT, silence));
             return true;
         }
-        return peer.yields != yielded;
+        return peer.lateGateway != wasLate;
     }
 
     /** Decides from a liveness probe whether a peer keeps its routes ({@link Silence}) or not ({@link Departure}). */
@@ -327,7 +327,7 @@ public final class MemberTable {
         if (found.isEmpty() && !evidence.isUntried(peer.name())) {
             return new Departure(Cause.NO_ANSWER, now);
         }
-        peer.yields |= found.isEmpty() && peer.advert.isGateway();
+        peer.lateGateway |= found.isEmpty() && peer.advert.isGateway();
         Optional<Silence> withKey = keyExpiry.judge(peer.advert, found.orElse(Silence.UNTRIED), peer.silentSince, now);
         if (withKey.isEmpty()) {
             return new Departure(Cause.EXPELLED, now);
@@ -367,7 +367,7 @@ public final class MemberTable {
             lastAnswerOf = peer.name();
             peer.answeredAt = now;
             peer.cached = false;
-            peer.yields = false;
+            peer.lateGateway = false;
             peer.reached |= known == Silence.REACHABLE;
         }
         boolean limited = known == Silence.UNDERLAY
@@ -621,23 +621,23 @@ public final class MemberTable {
     }
 
     /**
-     * Returns {@code advert} with the seniority that counts when choosing among the gateways of one outside network. A
-     * gateway that has not answered a liveness probe in time gets no seniority, so that another one is preferred.
+     * Returns {@code advert} with the seniority that counts when choosing among the gateways of one LAN. A gateway that
+     * has not answered a liveness probe in time gets no seniority, so that another one is preferred.
      */
     public Advertisement advertised(Advertisement advert) {
         PeerRecord peer = routed(advert.name());
         if (peer == null || peer.advert.boot() != advert.boot()) {
             return advert;
         }
-        return peer instanceof Silent one && one.yields ? advert.ranked(advert.generation(), 0) : peer.advert;
+        return peer instanceof Silent one && one.lateGateway ? advert.ranked(advert.generation(), 0) : peer.advert;
     }
 
-    /**
-     * Returns the silent gateways that have not answered a liveness probe in time. Each should yield, that is, leave
-     * the traffic for its outside network to another gateway of that network.
-     */
-    public Set<NodeName> yielding() {
-        return silent.peers().filter(peer -> peer.yields).map(PeerRecord::name).collect(Collectors.toSet());
+    /** Returns the silent LAN gateways that have missed a liveness probe, so that their standbys must take over. */
+    public Set<NodeName> lateLanGateways() {
+        return silent.peers()
+                .filter(peer -> peer.lateGateway)
+                .map(PeerRecord::name)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the silent peers, each with the reason why its routes stay. */

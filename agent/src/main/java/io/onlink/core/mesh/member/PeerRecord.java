@@ -76,8 +76,8 @@ abstract sealed class PeerRecord {
         /** When the liveness probe that awaits its result was sent, in nanoseconds; empty if there is none. */
         OptionalLong askedAt = OptionalLong.empty();
 
-        /** True if the peer is a gateway that answers a liveness probe late or never, so a standby takes over. */
-        boolean yields;
+        /** True if the peer is a LAN gateway that answers a liveness probe late or never, so a standby takes over. */
+        boolean lateGateway;
 
         /** True if the peer was loaded from disk at the agent's start, and has answered no liveness probe since. */
         boolean cached;

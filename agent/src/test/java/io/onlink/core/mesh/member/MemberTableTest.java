@@ -129,14 +129,14 @@ class MemberTableTest {
         gossip(0, B.attached(lan), C, D);
         gossip(10, C, D);
         ask(10, Reachability.LATE);
-        assertThat(peers.yielding()).containsExactly(B.name());
+        assertThat(peers.lateLanGateways()).containsExactly(B.name());
 
         peers.answered(B.name(), B.boot(), TUNNEL, at(12));
-        assertThat(peers.yielding()).isEmpty();
+        assertThat(peers.lateLanGateways()).isEmpty();
 
         ask(30, NO_ANSWER);
         assertThat(peers.silent()).containsEntry(B.name(), Silence.UNTRIED);
-        assertThat(peers.yielding()).containsExactly(B.name());
+        assertThat(peers.lateLanGateways()).containsExactly(B.name());
     }
 
     private static Advertisement wanting(String node, String subnet) {

@@ -1,4 +1,4 @@
-package io.onlink.feature.nat;
+package io.onlink.core.gossip;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.gossip.swim.Contact;
@@ -13,7 +13,7 @@ import java.util.Map;
  * Maps the public address in a member's record to its private address, if the member is in this host's private network.
  * It also remembers members that have died. It is not thread-safe.
  */
-public final class PrivateAddresses {
+final class PrivateAddresses {
     private final Site own;
 
     /**

@@ -1,8 +1,6 @@
-package io.onlink.feature.nat;
+package io.onlink.core.gossip;
 
 import io.onlink.base.inet.Ipv4;
-import io.onlink.core.gossip.Addressing;
-import io.onlink.core.gossip.GossipIo;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
@@ -25,9 +23,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Decides where gossip packets go if a host is behind shared NAT. Such a host keeps a mapping in its NAT open for each
- * public member, and those members answer to the source of its packets. Other pairs have no direct path, and need a
- * public member as the helper of a detour.
+ * Decides where the gossip packets for a member go. That is the member's advertised address, unless NAT is involved.
+ *
+ * <p>A host behind shared NAT keeps a mapping in its NAT open for each public member, and those members answer to the
+ * source of its packets. Its other pairs have no direct path, and need a public member as the helper of a detour.
  *
  * <p>A pair without a direct path sends every frame through one public member, and a repeated frame through up to
  * three. The usual search for a helper would begin too late, so living hosts would be declared dead. A member with only
@@ -35,7 +34,7 @@ import java.util.stream.Collectors;
  *
  * <p>Only the gossip thread uses this class, but any thread may call {@link #source}.
  */
-public final class NatMappings implements Addressing {
+final class NatMappings {
     /** The time between two rounds of keepalives, in nanoseconds. */
     private static final long ROUND = TimeUnit.SECONDS.toNanos(1);
 
@@ -70,15 +69,20 @@ public final class NatMappings implements Addressing {
     private Consumer<Advertisement> keepAlive = member -> {};
 
     /** {@code runs} finds a present member's advertisement by boot id, as {@code Site.localize} returns it. */
-    public NatMappings(Advertisement self, LongFunction<Optional<Advertisement>> runs, LongSupplier clock) {
+    NatMappings(Advertisement self, LongFunction<Optional<Advertisement>> runs, LongSupplier clock) {
         this.self = self;
         this.near = new PrivateAddresses(self.attachment().site());
         this.runs = runs;
         this.clock = clock;
     }
 
-    @Override
-    public void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay) {
+    /**
+     * Starts the regular pings that keep this host's mappings in a shared NAT open. Other hosts send none.
+     *
+     * @param ping sends a ping to a member
+     * @param overloadDelay gives the nanoseconds by which overload slows gossip on this host
+     */
+    void start(GossipIo io, Consumer<Advertisement> ping, LongSupplier overloadDelay) {
         keepAlive = ping;
         if (self.isBehindSharedNat()) {
             keepMappings(io, overloadDelay);
@@ -90,23 +94,26 @@ public final class NatMappings implements Addressing {
         var unused = io.schedule(() -> keepMappings(io, overloadDelay), untilNextRound(overloadDelay.getAsLong()));
     }
 
-    @Override
-    public void members(List<Advertisement> alive) {
+    /** Receives all live members after each change of the membership, to choose the possible helpers among them. */
+    void members(List<Advertisement> alive) {
         update(alive).forEach(keepAlive);
     }
 
-    @Override
-    public Contact nearest(Contact member) {
+    /** Returns the member's private address if this host is in the same private network, else {@code member}. */
+    Contact nearest(Contact member) {
         return near.of(member);
     }
 
-    @Override
-    public boolean needsAdvertisement(Contact member) {
+    /** Returns whether {@link #of} needs the member's advertisement. It does if either host is behind shared NAT. */
+    boolean needsAdvertisement(Contact member) {
         return self.isBehindSharedNat() || Placeholder.RANGE.contains(member.ip());
     }
 
-    @Override
-    public Advertisement learn(Advertisement advert) {
+    /**
+     * Remembers a member's private address. Returns {@code advert} with the node IP at which this host reaches the
+     * member: the private address if both hosts are in one private network, else the public address.
+     */
+    Advertisement learn(Advertisement advert) {
         // Version 0.3.0 stores its peers without the flag for shared NAT, so the node key identifies a placeholder too.
         if (advert.isBehindSharedNat()
                 || (Placeholder.RANGE.contains(advert.publicIp())
@@ -119,13 +126,13 @@ public final class NatMappings implements Addressing {
         return near.learn(advert);
     }
 
-    @Override
-    public boolean isPlaceholder(Contact place) {
+    /** Returns whether this address only identifies a member, so that no packet reaches the member there. */
+    boolean isPlaceholder(Contact place) {
         return placeholders.contains(place.ip());
     }
 
-    @Override
-    public synchronized void heard(Contact from) {
+    /** Notes the source address of a frame that came without a helper, so that {@link #source} can return it. */
+    synchronized void heard(Contact from) {
         long now = clock.getAsLong();
         sources.remove(from.boot());
         sources.put(from.boot(), new Source(from, now));
@@ -138,15 +145,15 @@ public final class NatMappings implements Addressing {
         }
     }
 
-    @Override
-    public synchronized Optional<Contact> source(long boot) {
+    /** Returns the source address of the latest packet from the run with this boot id, if one came within 25 s. */
+    synchronized Optional<Contact> source(long boot) {
         return Optional.ofNullable(sources.get(boot))
                 .filter(source -> clock.getAsLong() - source.at < LIFETIME)
                 .map(Source::from);
     }
 
-    @Override
-    public Optional<Contact> of(Contact member) {
+    /** Returns where to send packets for the member that gossip lists at this address; empty if only a detour works. */
+    Optional<Contact> of(Contact member) {
         boolean inRange = Placeholder.RANGE.contains(member.ip());
         if (member.boot() == 0 || !needsAdvertisement(member)) {
             return Optional.of(near.of(member)).filter(place -> !isPlaceholder(place));
@@ -160,8 +167,7 @@ public final class NatMappings implements Addressing {
     }
 
     /** Returns where packets for a member's signed address go. Other members can redirect only a placeholder. */
-    @Override
-    public Optional<Contact> signed(Advertisement advert) {
+    Optional<Contact> signed(Advertisement advert) {
         return of(advert, new Contact(advert.gossipIp(), advert.gossipPort(), advert.boot()));
     }
 
@@ -179,8 +185,7 @@ public final class NatMappings implements Addressing {
     }
 
     /** Returns whether the given run must open the connections for long frames itself. Call {@link #of} first. */
-    @Override
-    public boolean callsBack(long boot) {
+    boolean callsBack(long boot) {
         return translated.contains(boot);
     }
 
@@ -226,8 +231,7 @@ public final class NatMappings implements Addressing {
     }
 
     /** Returns the boot ids of the members that reach all hosts behind shared NAT, the most recently heard first. */
-    @Override
-    public synchronized List<Long> helpers() {
+    synchronized List<Long> helpers() {
         long now = clock.getAsLong();
         return kept.stream()
                 .filter(advert -> advert.features().contains(Feature.DETOURS))

@@ -1,16 +1,10 @@
-package io.onlink.feature.nat;
+package io.onlink.core.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKey;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.core.gossip.GossipDriver;
-import io.onlink.core.gossip.GossipSettings;
-import io.onlink.core.gossip.ManualIo;
-import io.onlink.core.gossip.MembershipException;
-import io.onlink.core.gossip.NoRejoinStore;
-import io.onlink.core.gossip.Node;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
@@ -108,8 +102,8 @@ class NatMappingsTest {
         GossipSettings settings =
                 new GossipSettings(Ipv4.ANY, 5114, List.of(), self, Node.KEYRING, stored, Optional.empty());
 
-        try (GossipDriver gossip = new GossipDriver(
-                settings, new ManualIo(), NatMappings::new, new NoRejoinStore(), (snapshot, at) -> {}, new Random(1))) {
+        try (GossipDriver gossip =
+                new GossipDriver(settings, new ManualIo(), new NoRejoinStore(), (snapshot, at) -> {}, new Random(1))) {
             gossip.start();
             assertThat(gossip.places()).containsExactly(new Contact(Ipv4.parse("192.168.1.10"), 5114, 0));
         }
