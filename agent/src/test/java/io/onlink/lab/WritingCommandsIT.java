@@ -147,7 +147,7 @@ class WritingCommandsIT {
                 try {
                     play(row, softly);
                 } catch (Exception | AssertionError e) {
-                    softly.fail("the story ends at " + row, e);
+                    softly.fail("the story ends at " + row + ": " + e, e);
                     break;
                 }
             }
