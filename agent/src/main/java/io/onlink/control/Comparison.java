@@ -98,7 +98,7 @@ record Comparison(
                 + Problem.word(assignment.get()));
     }
 
-    /** Agents of all versions leave out {@code shared-rules} while they do not share their rules. */
+    /** Agents leave out {@code shared-rules} while they do not share their rules. */
     private static Map<String, String> withDefaults(Map<String, String> reported) {
         Map<String, String> settings = new HashMap<>(reported);
         settings.putIfAbsent(Setting.SHARED_RULES.key(), "false");

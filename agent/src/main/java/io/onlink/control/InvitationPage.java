@@ -53,7 +53,6 @@ public final class InvitationPage {
             // Subnets of one size, but not one subnet.
             boolean shared = config.sharedRules().contains(line.setting())
                     || line.setting().is(Scope.INVITED)
-                    || line.setting().is(Scope.INVITED_AS_EXTRA)
                     || (line.setting() == Setting.SUBNET && line.value().contains("auto/"));
             if (shared && !line.isDefault()) {
                 for (String value : line.value().split(",", -1)) {
@@ -62,10 +61,8 @@ public final class InvitationPage {
             }
         }
         config.sharedHttp().ifPresent(listen -> add(lines, Setting.HTTP, listen));
-        // Invitations of all versions have them in this order.
         Scope.INVITED_IF_FALSE
                 .settings()
-                .sorted(Comparator.comparing(Setting::key).reversed())
                 .filter(setting -> config.isSet(setting) && config.text(setting).equals("false"))
                 .forEach(setting -> add(lines, setting, false));
         return lines;

@@ -10,7 +10,6 @@ import io.onlink.base.inet.OuterHeader;
 import io.onlink.base.inet.PrefixLengths;
 import io.onlink.core.status.Report;
 import io.onlink.feature.grants.Authority;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
 
 /** The settings and keys that hosts share, in the form in which {@code onlink members} compares them. */
 public final class MeshWide {
-    private static final List<Setting> LAST = List.of(Setting.OVERLAY_CIDR, Setting.HTTP);
 
     private MeshWide() {}
 
@@ -30,18 +28,15 @@ public final class MeshWide {
      */
     public static Map<String, String> settings(Config config) {
         Map<String, String> values = new LinkedHashMap<>();
-        // Reports of all versions have the switches after the other values, and then the settings in LAST.
-        Stream<Setting> first = Scope.COMPARED
+        Stream<Setting> compared = Scope.COMPARED
                 .settings()
-                .filter(setting -> !LAST.contains(setting))
-                .filter(setting -> setting != Setting.AUTHORITY && setting != Setting.SHARED_RULES)
-                .sorted(Comparator.comparing(Setting::isBoolean));
+                .filter(setting -> setting != Setting.AUTHORITY && setting != Setting.SHARED_RULES);
         // Each host has another subnet, so only the size of automatic subnets is compared.
         Stream<Setting> varying = Stream.of(Setting.values())
                 .filter(setting -> setting.mayVary())
                 .filter(setting ->
                         setting != Setting.SUBNET || config.autoSubnet().isPresent());
-        Stream.of(first, LAST.stream(), config.sharedRules().stream(), varying)
+        Stream.of(compared, config.sharedRules().stream(), varying)
                 .flatMap(settings -> settings)
                 .forEach(setting -> values.put(setting.key(), unordered(meaning(config, setting))));
         return values;

@@ -60,7 +60,7 @@ final class ForgedMessages {
     private static ByteString claim(String name, int host, long boot, String... subnets) {
         List<Prefix> prefixes = List.of(subnets).stream().map(Prefix::parse).toList();
         return ByteString.copyFrom(AdvertisementCodec.encode(Advertisements.of(
-                new NodeName(name), boot, 99, Ipv4.parse("172.31.7." + host), 5114, prefixes, 1, "0.1.0")));
+                new NodeName(name), boot, 99, Ipv4.parse("172.31.7." + host), 5114, prefixes, 1, "0.9.0")));
     }
 
     private static byte[] text(Member member) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
+import io.onlink.base.key.NodeKeyPair;
 import io.onlink.cli.FakeAgent.Member;
 import io.onlink.cli.FakeAgent.Result;
 import io.onlink.cli.admin.Invitation;
@@ -16,9 +17,12 @@ import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
+import io.onlink.feature.grants.command.AuthorityDirectory;
+import io.onlink.feature.grants.command.Holder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -363,21 +368,33 @@ class GrantLifeTest {
     }
 
     @Test
-    void replacementInASharedRangeGetsOnlyTheSubnetOfItsHost() {
-        String invite = "invite --authority=" + mesh.authority + " --subnet=10.50.16.0/20 --node-name=";
-        join(note(run(invite + "x --node-ip=" + address(1)), "x", address(1)).orElseThrow());
-        join(note(run(invite + "y --node-ip=" + address(2)), "y", address(2)).orElseThrow());
+    void replacementInASharedRangeGetsOnlyTheSubnetOfItsHost() throws Exception {
+        // A stored list can have one range under several names.
+        AuthorityDirectory authority = new AuthorityDirectory(mesh.authority);
+        List<Prefix> range = List.of(Prefix.parse("10.50.16.0/20"));
+        for (int number : List.of(1, 2)) {
+            String name = number == 1 ? "x" : "y";
+            NodeKey key = NodeKeyPair.generate(new SplittableRandom(number)).key();
+            Holder holder = new Holder(name, Optional.of(key), List.of(address(number)), range);
+            Files.writeString(mesh.authority.resolve("grants"), holder + "\n", StandardOpenOption.APPEND);
+            mesh.withMeshKey.add(key);
+            join(new Printed(
+                    name,
+                    new Grant(name, holder.addresses(), range, Optional.of(key.fingerprint())),
+                    key,
+                    address(number)));
+        }
+        assertThat(authority.read().valid()).hasSize(3);
 
         assertThat(granted("x", address(1), " --replace").prefix()).hasToString("10.50.16.0/24");
         assertThat(granted("y", address(2), " --replace").prefix()).hasToString("10.50.17.0/24");
     }
 
     @Test
-    void olderFormOfInviteLetsAHostChooseAnySubnetAndWarns() {
+    void inviteWithFlagsInPlaceOfArgumentsGrantsOneSubnet() {
         Result result = run("invite --authority=" + mesh.authority + " --node-ip=192.0.2.7 --node-name=x");
 
-        assertThat(note(result, "x", address(1)).orElseThrow().prefix()).hasToString(FakeAgent.OVERLAY);
-        assertThat(result.err()).contains("this grant covers the subnets of all hosts");
+        assertThat(note(result, "x", address(1)).orElseThrow().prefix()).hasToString("10.50.97.0/24");
     }
 
     @Test
@@ -542,18 +559,6 @@ class GrantLifeTest {
 
         assertThat(mesh.exclusions.isRemoved(old.node())).isTrue();
         assertThat(successor.prefix()).isNotEqualTo(old.prefix());
-    }
-
-    @Test
-    void olderFormOfInviteSharesARangeButNoSubnet() {
-        String invite = "invite --authority=" + mesh.authority + " --node-ip=192.0.2.7 --node-name=";
-        assertThat(run(invite + "x --subnet=10.50.16.0/20").status()).isZero();
-
-        Result second = run(invite + "y --subnet=10.50.16.0/20");
-
-        assertThat(second.status()).isZero();
-        assertThat(second.err()).contains("warning: 10.50.16.0/20 is shared with x");
-        assertThat(run(invite + "z --subnet=10.50.17.0/24").status()).isEqualTo(78);
     }
 
     @Test

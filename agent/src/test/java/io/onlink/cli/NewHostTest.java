@@ -67,6 +67,10 @@ class NewHostTest {
     /** Settings that all hosts of the mesh share, as an agent sends them. */
     private static final String MESH = "overlay-cidr=10.50.0.0/16\nseed=172.16.0.1\nseed=172.16.0.2\nbridge=mybr0\n";
 
+    /** The status of an agent that has joined the mesh. */
+    private static final String JOINED =
+            "{\"self\":{\"node_ip\":\"172.16.0.1\",\"subnets\":[\"10.50.1.0/24\"]},\"peers\":[]}";
+
     private static final Preflight HEALTHY = (config, starts) -> List.of();
 
     @TempDir
@@ -75,6 +79,7 @@ class NewHostTest {
     private final Map<String, String> environment = new HashMap<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private String statusPage = "";
 
     @Test
     void initWritesShortSettingsAndAKey() throws Exception {
@@ -520,25 +525,28 @@ class NewHostTest {
 
     @Test
     void onlyAGrantThatDoesNotWorkIsReplaced() throws Exception {
+        statusPage = JOINED;
         String authority = file("authority").toString();
         assertThat(run("", "authority", "", "init", authority)).isZero();
         String mesh = MESH + "authority=" + authority + "/authority.pub\n";
-        String old = invite(mesh, "--authority", authority, "--node-name=b", "--node-ip=172.16.0.7");
+        String[] ofB = {"--authority", authority, "--node-name=b", "--node-ip=172.16.0.7", "--subnet=10.50.2.0/24"};
+        String old = invite(mesh, ofB);
         String foreign = invite(mesh, "--authority", authority, "--node-name=c", "--node-ip=172.16.0.7");
         assertThat(old).contains("private node key, which no rotation changes");
-        assertThat(join("b", invite(mesh, "--authority", authority, "--node-name=b", "--node-ip=172.16.0.7")))
-                .isZero();
+        assertThat(join("b", invite(mesh, ofB), "--node-ip=172.16.0.7")).isZero();
         String grant = Files.readString(file("b/grant"));
 
-        assertThat(join("b", old)).isZero();
+        assertThat(join("b", old, "--node-ip=172.16.0.7")).isZero();
         Files.delete(file("b/state/node-key"));
-        assertThat(join("b", foreign)).isZero();
+        assertThat(join("b", foreign, "--node-ip=172.16.0.7")).isZero();
         assertThat(file("b/grant")).hasContent(grant);
-        assertThat(join("b", old)).isZero();
+        assertThat(join("b", old, "--node-ip=172.16.0.7")).isZero();
         assertThat(file("b/grant")).content().isNotEqualTo(grant);
 
         environment.put("IN_ONLINK_IMAGE", "1");
-        assertThat(join("c", foreign)).as("in a container without the volume").isEqualTo(78);
+        assertThat(join("c", foreign, "--node-ip=172.16.0.7"))
+                .as("in a container without the volume")
+                .isEqualTo(78);
         assertThat(printed(err)).contains("lacks the volume of the agent");
         assertThat(file("c")).doesNotExist();
     }
@@ -648,18 +656,18 @@ class NewHostTest {
                 .startsWith("onlink: no agent is running at " + file("a") + "; this host has no settings yet");
     }
 
-    /** The new host may have any subnet of the overlay, unless one is given. */
     @Test
     void invitationContainsAGrant() throws Exception {
+        statusPage = JOINED;
         String authority = file("authority").toString();
         assertThat(run("", "authority", "", "init", authority)).isZero();
         String mesh = MESH + "authority=" + authority + "/authority.pub\n";
-        String[] host = {"--authority", authority, "--node-name=b", "--node-ip=172.16.0.7"};
+        String[] host = {"--authority", authority, "--node-name=b", "--node-ip=172.16.0.7", "--subnet=10.50.2.0/24"};
         String invitation = invite(mesh, host);
-        assertThat(join("b", invitation)).as(printed(err)).isZero();
-        assertThat(file("b/onlink.yaml"))
-                .content()
-                .contains("\nnode-name: b\n", "\nnode-ip: 172.16.0.7\n", "\ngrant: " + file("b/grant") + "\n");
+        assertThat(join("b", invitation, "--node-ip=172.16.0.7"))
+                .as(printed(err))
+                .isZero();
+        assertThat(file("b/onlink.yaml")).content().contains("\nnode-name: b\n", "\ngrant: " + file("b/grant") + "\n");
         assertThat(file("b/authority.pub")).hasSameTextualContentAs(file("authority/authority.pub"));
         out.reset();
         assertThat(run(
@@ -675,7 +683,7 @@ class NewHostTest {
                 .startsWith("node    b\nnode-ip 172.16.0.7\nnode-ip "
                         + Placeholder.of(NodeKeyFile.read(file("b/state"), "b")
                                 .orElseThrow()
-                                .key()) + "\nsubnet  10.50.0.0/16\n")
+                                .key()) + "\nsubnet  10.50.2.0/24\n")
                 .contains("\nnode-key "
                         + NodeKeyFile.read(file("b/state"), "b")
                                 .orElseThrow()
@@ -689,11 +697,7 @@ class NewHostTest {
         host[1] = other;
         assertThat(invite(mesh, host)).isEmpty();
         assertThat(printed(err))
-                .contains(
-                        "warning: this grant covers the subnets of all hosts",
-                        "hosts need a grant in this mesh",
-                        "a grant is for one host",
-                        "onlink: " + other + " is not the authority of this mesh");
+                .contains("hosts need a grant in this mesh", "onlink: " + other + " is not the authority of this mesh");
     }
 
     @ParameterizedTest
@@ -873,8 +877,9 @@ class NewHostTest {
                         "state-dir=" + file("a/state"))
                 .map(setting -> "\n" + setting.replace("=", "\tfile\t"))
                 .collect(Collectors.joining());
-        try (OneAnswer agent =
-                new OneAnswer(file("a"), ok + answer, ok + "\n" + file("a/state"), ok + settings, ok, ok, ok)) {
+
+        try (OneAnswer agent = new OneAnswer(
+                file("a"), ok + answer, ok + "\n" + file("a/state"), ok + settings, ok + statusPage, ok, ok)) {
             int status = run("", "invite", "a", flags);
             assertThat(agent.request()).startsWith("GET /v1/mesh ");
             assertThat(status == 0).isEqualTo(out.size() > 0);

@@ -360,8 +360,6 @@ class OnlinkCommandTest {
         "false, status --check,        200 200,     /v1/status /v1/check,           0",
         "true,  status --check,        200 409,     /v1/table/ /v1/check,           1",
         "false, status --check --json, 200 409,     /v1/status.json /v1/check,      1",
-        "false, status --check,        200 404 200, /v1/status /v1/check /readyz,   0",
-        "false, status --check,        200 404 503, /v1/status /v1/check /readyz,   1",
         "false, status b --check,      200 200,     /v1/status/b /v1/check/b,       0",
         "false, status b --check,      200 409,     /v1/status/b /v1/check/b,       1",
         "false, status b --json,       200,         /v1/status.json/b,              0",

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
-import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.query.StoppedAgent;
 import io.onlink.cli.setup.Assignment;
 import io.onlink.cli.setup.Rollout;
@@ -13,9 +12,7 @@ import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Streams;
 import io.onlink.command.client.Answers;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Claims;
-import io.onlink.core.mesh.NodeName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -179,16 +176,13 @@ class RolloutLineTest {
     }
 
     @Test
-    void hostsThatAreOffOrTooOldFailTheLine() throws Exception {
+    void hostsThatAreOffFailTheLine() throws Exception {
         hosts.add("e");
-        peers.add(Advertisements.of(new NodeName("b"), 1, 1, Ipv4.parse("192.0.2.2"), 5114, List.of(), 1, "0.4.0"));
         print("set overlay-cidr+=fd42::/48", "--overlay-cidr=10.42.0.0/16,fd42::/48");
 
-        assertThat(printed).contains("the version on b lacks", "the settings of e are not known");
+        assertThat(printed).contains("To do the same on b, c, d,", "the settings of e are not known");
         assertThat(run("sh")).isEqualTo(1);
-        assertThat(tried()).containsExactly("192.0.2.3", "192.0.2.4");
-        assertThat(output).isEqualTo("Not changed: b e\n");
-        print("set names=true", "--names=true");
-        assertThat(printed).contains("To do the same on b, c, d,");
+        assertThat(tried()).containsExactly("192.0.2.2", "192.0.2.3", "192.0.2.4");
+        assertThat(output).isEqualTo("Not changed: e\n");
     }
 }

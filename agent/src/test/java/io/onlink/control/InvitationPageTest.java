@@ -70,7 +70,7 @@ class InvitationPageTest {
     }
 
     @Test
-    void settingsThatOlderJoinsRefuseAreLeftOut() throws Exception {
+    void settingsThatJoinTurnsOnArePassedOnOnlyIfFalse() throws Exception {
         assertThat(page(0, "--forward-rules=true")).doesNotContain("forward-rules");
         assertThat(page(0, "--forward-rules=false")).contains("forward-rules=false");
     }

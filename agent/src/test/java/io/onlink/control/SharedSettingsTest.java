@@ -27,27 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Follows settings from a host's configuration through its report to {@code onlink members}. */
 class SharedSettingsTest {
-    /** The keys in a report of version 0.6.0 with shared rules. */
-    private static final List<String> RELEASED = List.of(
-            "min-prefix-length",
-            "encrypt",
-            "direct",
-            "udp",
-            "wireguard",
-            "relay",
-            "links",
-            "mode",
-            "key",
-            "accept-keys",
-            "names",
-            "overlay-cidr",
-            "http",
-            "shared-rules",
-            "access",
-            "allow",
-            "authority",
-            "mesh keys");
-
     private static Config config(String settings) throws ConfigException {
         Map<String, String> flags = new LinkedHashMap<>();
         for (String setting : ("subnet=auto overlay-cidr=10.42.0.0/16 bridge=mybr0 " + settings).split(" +", 0)) {
@@ -86,7 +65,7 @@ class SharedSettingsTest {
                 MemberStatus.Kind.ALIVE,
                 number,
                 List.of(),
-                "0.7.0",
+                "0.9.0",
                 Set.of(),
                 0,
                 Optional.empty());
@@ -98,12 +77,6 @@ class SharedSettingsTest {
                 .filter(line -> line.matches("(differs|varies) .*"))
                 .map(line -> line.replaceAll(" +", " "))
                 .toList();
-    }
-
-    private static Map<String, String> ofReleasedAgent() throws ConfigException {
-        Map<String, String> settings = reported("");
-        settings.keySet().retainAll(RELEASED);
-        return settings;
     }
 
     @ParameterizedTest
@@ -244,7 +217,10 @@ class SharedSettingsTest {
 
     @Test
     void hostThatDoesNotReportASettingIsNotNamed() throws Exception {
-        assertThat(comparison(mesh(List.of(reported("service-hosts=db@a dns=true mtu=1400"), ofReleasedAgent()))))
+        Map<String, String> fewer = reported("");
+        fewer.keySet().removeAll(List.of("service-hosts", "dns", "mtu"));
+
+        assertThat(comparison(mesh(List.of(reported("service-hosts=db@a dns=true mtu=1400"), fewer))))
                 .isEmpty();
     }
 
@@ -275,13 +251,12 @@ class SharedSettingsTest {
     }
 
     @Test
-    void differentJoinTokensAreNoMistakeForAnyVersion() throws Exception {
+    void differentJoinTokensAreNoMistake() throws Exception {
         Map<String, String> one = Map.of(Report.TOKENS, "63c1dd95 web-*");
 
         assertThat(received(one).settings()).isEqualTo(one);
         assertThat(comparison(mesh(List.of(one, Map.of(Report.TOKENS, "4a8d8134 job-*")))))
                 .isEmpty();
-        assertThat(io.onlink.proto.v1.Report.parseFrom(sent(one)).getSettings()).doesNotContain("=");
     }
 
     /** A longer report needs a TCP connection, so a large mesh would open thousands of them. */
@@ -297,19 +272,5 @@ class SharedSettingsTest {
 
     private static String list(String format) {
         return IntStream.range(0, 63).mapToObj(format::formatted).collect(Collectors.joining(","));
-    }
-
-    /** Released agents read the first 24 lines with an equals sign, and print "differs" for any key among them. */
-    @Test
-    void releasedAgentReadsOnlySettingsThatShouldBeEqual() throws Exception {
-        List<String> keys = io.onlink.proto.v1.Report.parseFrom(sent(reported("shared-rules=true")))
-                .getSettings()
-                .lines()
-                .filter(line -> line.contains("="))
-                .limit(24)
-                .map(line -> line.split("=", 2)[0])
-                .toList();
-
-        assertThat(keys).containsAll(RELEASED).doesNotContain("mtu", "dns", "accept-lans", "masquerade", "bridge");
     }
 }

@@ -54,7 +54,7 @@ class ReleasedFactsTest {
     }
 
     private static Keyring keys() throws IOException {
-        String text = Files.readString(Recorded040.WIRE.resolve("key"));
+        String text = Files.readString(Recorded040.STATE.resolve("key"));
         return Keyring.of(List.of(MeshKey.parse(text.strip())));
     }
 }

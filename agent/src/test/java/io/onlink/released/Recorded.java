@@ -2,32 +2,26 @@ package io.onlink.released;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.core.gossip.wire.AdvertisementCodec;
-import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.state.NodeKeyFile;
+import io.onlink.extension.original.OriginalState;
 import io.onlink.feature.grants.Authority;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.List;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
-/** What a mesh of 0.3.0 has stored and sent. The README in each directory tells how it was recorded. */
+/** What a mesh of 0.3.0 has stored. The README in its directory tells how it was recorded. */
 public final class Recorded {
-    public static final Path WIRE = Path.of("src", "test", "resources", "wire-50ab3004");
-    public static final Path STATE = copyOf(WIRE.resolveSibling("state-50ab3004"));
-
-    /** The boot id for which the frames of the types 8 and 16 are signed. */
-    public static final long RECEIVER = 2;
+    public static final Path STATE = copyOf("state-50ab3004");
 
     private Recorded() {}
 
     /** The agent refuses state that a group can write, and the files of a checkout may have that mode. */
-    static Path copyOf(Path directory) {
-        try (Stream<Path> files = Files.list(directory)) {
+    public static Path copyOf(String folder) {
+        try (Stream<Path> files = Files.list(Path.of("src", "test", "resources", folder))) {
             Path copy = Files.createTempDirectory(Path.of("target"), "state");
             for (Path file : files.toList()) {
                 Files.write(copy.resolve(file.getFileName()), Files.readAllBytes(file));
@@ -38,44 +32,22 @@ public final class Recorded {
         }
     }
 
-    public static List<String> frameNames() throws IOException {
-        return frames().map(words -> words[0]).toList();
-    }
-
-    public static byte[] frame(String name) throws IOException {
-        return frames().filter(words -> words[0].equals(name))
-                .map(words -> HexFormat.of().parseHex(words[1]))
-                .findAny()
-                .orElseThrow();
-    }
-
-    private static Stream<String[]> frames() throws IOException {
-        return Files.readAllLines(WIRE.resolve("frames.txt")).stream().map(line -> line.split(" ", 2));
-    }
-
-    /** The frame without its type. */
-    public static byte[] payload(String name) throws IOException {
-        byte[] frame = frame(name);
-        return Arrays.copyOfRange(frame, 1, frame.length);
-    }
-
-    /** Of h1. */
-    public static byte[] advertisement() throws IOException {
-        return HexFormat.of()
-                .parseHex(Files.readString(WIRE.resolve("advertisement.txt")).strip());
-    }
-
-    public static Advertisement h1() throws IOException {
-        return AdvertisementCodec.decode(advertisement());
-    }
-
     /** Of h1. */
     public static NodeKeyPair nodeKey() throws IOException {
         return NodeKeyFile.read(STATE, "h1").orElseThrow();
     }
 
     public static Authority authority() throws IOException {
-        return Authority.parse(Files.readString(WIRE.resolve("authority.pub")));
+        return Authority.parse(Files.readString(STATE.resolve("authority.pub")));
+    }
+
+    /** Opens a copy of the file {@code before} in {@code directory}, as if its agent had run in this namespace. */
+    public static OriginalState notes(Path state, Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("before"),
+                Files.readString(state.resolve("before"))
+                        .replaceFirst("here = .*", Matcher.quoteReplacement("here = " + ProcFiles.here())));
+        return OriginalState.in(directory);
     }
 
     public static Ipv4 nodeIp(int host) {

@@ -2,10 +2,9 @@ package io.onlink.released;
 
 import java.nio.file.Path;
 
-/** What 0.5.0 has added to the formats in {@link Recorded040}. The README in each directory tells how it was recorded. */
+/** What 0.5.0 has added to the formats in {@link Recorded040}. The README in its directory tells how it was recorded. */
 public final class Recorded050 {
-    public static final Path WIRE = Recorded.WIRE.resolveSibling("wire-99ede2ba");
-    public static final Path STATE = Recorded.copyOf(WIRE.resolveSibling("state-99ede2ba"));
+    public static final Path STATE = Recorded.copyOf("state-99ede2ba");
 
     private Recorded050() {}
 }

@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.gossip.wire.AdvertisementCodec;
-import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.access.BootScript;
 import io.onlink.feature.boot.BootSettings;
-import io.onlink.feature.names.ResolverFiles;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import java.io.IOException;
@@ -19,19 +15,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads what 0.5.0 has stored and sent, and writes the same bytes. */
+/** Reads what 0.5.0 has stored, and writes the same bytes. */
 class Released050FormatsTest {
     @TempDir
     private Path directory;
 
     @Test
-    void historySurvivesUpgradeAndDowngrade() {
+    void historySurvivesAnUpgrade() {
         History history = new History(InstantSource.system());
         history.keepIn(StateDirectory.of(Recorded050.STATE));
         List<HistoryEvent> events = history.entries();
@@ -71,28 +66,6 @@ class Released050FormatsTest {
         assertThat(Files.readAllLines(directory.resolve("access-nft")))
                 .containsExactlyInAnyOrderElementsOf(Files.readAllLines(Recorded050.STATE.resolve("access-nft")));
         assertThat(BootScript.MARK).isEqualTo("access-boot");
-    }
-
-    @Test
-    void peerWithNameServerIsRecognized() throws IOException {
-        byte[] bytes = HexFormat.of()
-                .parseHex(Files.readString(Recorded050.WIRE.resolve("advertisement.txt"))
-                        .strip());
-        Advertisement h2 = AdvertisementCodec.decode(bytes);
-        assertThat(h2.features()).contains(Feature.DNS);
-        assertThat(AdvertisementCodec.encode(h2)).isEqualTo(bytes);
-        assertThat(AdvertisementCodec.decode(Recorded040.advertisement("bridge"))
-                        .features())
-                .doesNotContain(Feature.DNS);
-    }
-
-    @Test
-    void namesCommandUnderstandsTheRunningAgent() throws IOException {
-        String page = Files.readString(Recorded050.WIRE.resolve("dns.json"));
-        ResolverFiles files = ResolverFiles.parse(page);
-        assertThat(files.hosts()).isEqualTo("10.42.1.1 h1.onlink\n10.42.2.1 h2.onlink\n");
-        assertThat(files.servers()).isEqualTo("server=/h2.onlink/10.42.2.0\n");
-        assertThat(files.json()).isEqualTo(page);
     }
 
     private static Config storedSettings() throws ConfigException {

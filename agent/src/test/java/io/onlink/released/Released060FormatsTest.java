@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.gossip.wire.AdvertisementCodec;
-import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.Identity;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
@@ -14,20 +11,17 @@ import io.onlink.feature.boot.EarlyWorkloads;
 import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.feature.grants.command.GrantList;
 import io.onlink.feature.grants.command.Holder;
-import io.onlink.feature.names.ResolverFiles;
 import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Table;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** These tests read the files and messages of release 0.6.0, and check that this version writes the same bytes. */
+/** These tests read the files of release 0.6.0, and check that this version writes the same bytes. */
 class Released060FormatsTest {
     private final StateDirectory recorded = StateDirectory.of(Recorded060.STATE);
 
@@ -35,7 +29,7 @@ class Released060FormatsTest {
     private Path directory;
 
     @Test
-    void reservedSubnetsSurviveUpgradeAndDowngrade() {
+    void reservedSubnetsSurviveAnUpgrade() {
         var reserved = ListFile.reserved(recorded).last();
         assertThat(reserved)
                 .map(Object::toString)
@@ -93,60 +87,11 @@ class Released060FormatsTest {
                         "h2 [172.31.7.2, 198.19.125.116] [10.42.2.0/24, fd42:0:0:200::/64]",
                         "web-* [] [10.42.32.0/19, fd42:0:0:2000::/51]",
                         "h2 [172.31.7.2, 198.19.125.116] [10.42.2.0/24, 192.168.7.0/24, fd42:0:0:200::/64]");
-        assertThat(granted.get(1).key())
-                .isPresent()
-                .isEqualTo(advertisement("services").key());
+        assertThat(granted.get(1).key()).isPresent().isEqualTo(granted.get(3).key());
         assertThat(granted.get(2).key()).isEmpty();
 
         new AuthorityDirectory(directory).write(list);
         assertSameBytes("grants");
-    }
-
-    @Test
-    void servicesOfAPeerAreRecognized() throws IOException {
-        assertThat(advertisement("services").attachment().instances())
-                .map(instance -> instance.service() + " " + instance.addresses())
-                .containsExactly(
-                        "db [10.42.2.1, fd42:0:0:200::1]",
-                        "web [10.42.2.1, fd42:0:0:200::1]",
-                        "web [10.42.2.7]",
-                        "web [10.42.2.8, fd42::200:0:0:1:8]");
-    }
-
-    @Test
-    void newHostIsHeardWithBothWantedSubnets() throws IOException {
-        Advertisement chooser = advertisement("chooser");
-        assertThat(chooser.reservations().wanted()).contains(Prefix.parse("10.42.2.0/24"));
-        assertThat(chooser.reservations().wantedIpv6()).contains(Prefix.parse("fd42:0:0:200::/64"));
-    }
-
-    @Test
-    void newHostLearnsTheAgesOfReservedSubnets() throws IOException {
-        assertThat(advertisement("reserved").reservations().held())
-                .map(held -> held.owner() + " " + held.subnet() + " " + held.age())
-                .containsExactly(
-                        "h2 10.42.2.0/24 2", "h2 fd42:0:0:200::/64 1", "h3 10.42.3.0/24 4", "h3 fd42:0:0:300::/64 3");
-    }
-
-    @Test
-    void namesCommandUnderstandsTheRunningAgent() throws IOException {
-        String page = Files.readString(Recorded060.WIRE.resolve("dns.json"));
-        ResolverFiles files = ResolverFiles.parse(page);
-        assertThat(files.settings()).contains("addn-hosts=/run/onlink-dns/services\n", "local=/42.10.in-addr.arpa/\n");
-        assertThat(files.servers()).contains("rev-server=10.42.2.0/24,10.42.2.0\n");
-        assertThat(files.json()).isEqualTo(page);
-    }
-
-    /**
-     * Decodes the named advertisement that was recorded from release 0.6.0, and checks that the current code encodes it
-     * to the same bytes, apart from the trailing signature.
-     */
-    private static Advertisement advertisement(String name) throws IOException {
-        byte[] signed = Recorded060.advertisement(name);
-        Advertisement decoded = AdvertisementCodec.decode(signed);
-        assertThat(AdvertisementCodec.encode(decoded))
-                .isEqualTo(Arrays.copyOf(signed, signed.length - Identity.SIGNATURE_FIELD));
-        return decoded;
     }
 
     private void assertSameBytes(String file) {

@@ -84,7 +84,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
                         run.boot(),
                         1,
                         PORT,
-                        "0.3.0",
+                        "0.9.0",
                         Optional.of(new Identity(run.node().key(), 0, Ipv4.ANY))),
                 new Claim(
                         nodeIp,

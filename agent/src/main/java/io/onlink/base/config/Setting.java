@@ -2,7 +2,6 @@ package io.onlink.base.config;
 
 import static io.onlink.base.config.Scope.COMPARED;
 import static io.onlink.base.config.Scope.INVITED;
-import static io.onlink.base.config.Scope.INVITED_AS_EXTRA;
 import static io.onlink.base.config.Scope.INVITED_IF_FALSE;
 import static io.onlink.base.config.Scope.USUALLY_EQUAL;
 
@@ -152,11 +151,11 @@ public enum Setting {
                     + " forwarded ports.",
             "true, so that a policy of DROP does not stop the mesh; Docker and ufw set one. Rules that drop packets still have priority."),
     NAMES(
-            Form.one("BOOLEAN", "", "false").scope(INVITED_AS_EXTRA, COMPARED),
+            Form.one("BOOLEAN", "", "false").scope(INVITED, COMPARED),
             "Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines in a marked block.",
             "true, unless another program writes /etc/hosts. A name server can read the file hosts in run-dir in any case."),
     DNS(
-            Form.one("BOOLEAN", "", "false").scope(INVITED_AS_EXTRA, USUALLY_EQUAL),
+            Form.one("BOOLEAN", "", "false").scope(INVITED, USUALLY_EQUAL),
             "Whether dnsmasq answers at 169.254.114.53 for the hosts (HOST.onlink) and their workloads (NAME.HOST.onlink). Needs the systemd service, dnsmasq and an IPv4 subnet.",
             "true on all hosts, if containers or virtual machines should find each other by name."),
     DHCP(
@@ -173,7 +172,7 @@ public enum Setting {
             "A service that a program on this host offers; at most 32. On hosts with dns, NAME.onlink then leads to this host's address in the mesh.",
             "The same name on all hosts that run the program. Containers use an alias or a label instead."),
     SERVICE_HOSTS(
-            Form.many("RULE", "", "none").scope(INVITED_AS_EXTRA, COMPARED),
+            Form.many("RULE", "", "none").scope(INVITED, COMPARED),
             "With an authority, the hosts that may offer a service besides those named SERVICE-*: SERVICE@HOSTS, in which * stands for any characters; at most 64.",
             "The same list on all hosts, such as redis@db-*."),
     CNI(
@@ -201,7 +200,7 @@ public enum Setting {
     SHARED_RULES(
             Form.one("BOOLEAN", "", "false").scope(COMPARED),
             "Whether all hosts are to have this host's access and allow. Invitations then carry both, and 'onlink members' compares them.",
-            "true on all hosts, so that no new host starts without rules. Versions before 0.6.0 refuse such an invitation."),
+            "true on all hosts, so that no new host starts without rules."),
     DIRECT(
             Form.one("WHEN", "", "off").scope(INVITED, COMPARED),
             "Whether IPv4 packets to peers on the same link go without a tunnel: auto (once a probe has passed that"
@@ -212,15 +211,15 @@ public enum Setting {
             "Whether IPIP is sent in UDP, port 5117: auto (on paths that drop IP protocol 4), always, or never.",
             "Leave it at auto. Use always in a network that never passes IP protocol 4, such as Azure."),
     UDP_PORTS(
-            Form.one("COUNT", "ports", "1").scope(INVITED_AS_EXTRA, USUALLY_EQUAL),
+            Form.one("COUNT", "ports", "1").scope(INVITED, USUALLY_EQUAL),
             "Over how many source ports IPIP in UDP spreads the connections: 1, 2, 4, 8, 16, 32 or 64. More than one needs the guard of nftables.",
             "16 with udp: always, if one core or a cloud's limit for one flow slows a pair of hosts."),
     WIREGUARD(
-            Form.one("WHEN", "", "never").scope(INVITED_AS_EXTRA, COMPARED).init("auto"),
+            Form.one("WHEN", "", "never").scope(INVITED, COMPARED).init("auto"),
             "Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel does not pass), always, or never.",
             "auto on every node, as onlink init writes it. Both nodes of a pair need auto or always."),
     RELAY(
-            Form.one("MODE", "", "off").scope(INVITED_AS_EXTRA, COMPARED).init("auto"),
+            Form.one("MODE", "", "off").scope(INVITED, COMPARED).init("auto"),
             "Whether two nodes that do not reach each other talk through a third one: auto or off. All three need auto.",
             "auto on every node, as onlink init writes it. Use off if a firewall separates hosts on purpose."),
     RELAY_LIMIT(

@@ -8,7 +8,7 @@ import java.util.Properties;
 /**
  * The version of this build.
  *
- * @param version such as {@code 0.1.0}
+ * @param version such as {@code 0.9.0}
  * @param revision the commit it was built from, or {@code unknown}
  */
 public record Version(String version, String revision) {

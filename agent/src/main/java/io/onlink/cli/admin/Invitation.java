@@ -33,12 +33,11 @@ import java.util.zip.CRC32;
  *   <li>Readers ignore all characters outside the {@link #ALPHABET}, and everything before the name.
  * </ul>
  *
- * <p>With {@code wireguard} or {@code relay}, after a rotation, with an authority or with public addresses, the {@link Extras} come first.
- * Agents without node keys ignore them, and use the grant without a key. A renewal has a grant that names a node key, but no
- * {@code node-key}.
+ * <p>After a rotation, with an authority or with public addresses, the {@link Extras} come first. Stored invitations
+ * may have settings in that part too. A renewal has a grant that names a node key, but no {@code node-key}.
  *
  * <pre>
- * onlink-keys-1,names=true,wireguard=auto,relay=auto,retired=c9f1fea2,ask=198.51.100.2:5114,node-key=HEX,grant=BASE64,check=CRC-32,
+ * onlink-keys-1,retired=c9f1fea2,ask=198.51.100.2:5114,node-key=HEX,grant=BASE64,check=CRC-32,
  * </pre>
  *
  * @param settings such as {@code seed=172.16.165.33}; a list has one element for each value
@@ -65,7 +64,7 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
     private static final String CHECK = ",check=";
 
     /**
-     * A part before the invitation proper, where version 0.2.0 ignores it.
+     * The optional part before the invitation proper.
      *
      * @param retired the fingerprints of the mesh's earlier keys
      * @param witnesses members that tell the new host whether it is behind NAT, as {@code ADDRESS:PORT}
@@ -75,16 +74,16 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
     public record Extras(List<String> retired, List<String> witnesses, Optional<NodeKeyPair> nodeKey, String grant) {
         static final Extras NONE = new Extras(List.of(), List.of(), Optional.empty(), "");
 
-        private String text(List<String> settings) {
+        private String text() {
             StringBuilder text = new StringBuilder(EXTRAS);
-            settings.forEach(setting -> text.append(',').append(setting));
+
             retired.forEach(key -> text.append(",retired=").append(key));
             witnesses.forEach(member -> text.append(",ask=").append(member));
             nodeKey.ifPresent(key -> text.append(",node-key=")
                     .append(key.text())
                     .append(",grant=")
                     .append(grant.strip()));
-            return equals(NONE) && settings.isEmpty() ? "" : text + CHECK + sum(text.toString()) + ",";
+            return equals(NONE) ? "" : text + CHECK + sum(text.toString()) + ",";
         }
 
         /** The part without its checksum; empty if there is none. */
@@ -165,7 +164,6 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
     public String text() {
         StringBuilder text = new StringBuilder(START + FORMAT);
         settings.stream()
-                .filter(setting -> !isExtra(setting))
                 .map(setting -> recode(setting, Base64.getEncoder()::encode))
                 .forEach(setting -> text.append(',').append(setting));
         new TreeMap<>(files)
@@ -173,13 +171,7 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
                         .append(setting.key())
                         .append('=')
                         .append(Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8))));
-        return extras.text(settings.stream()
-                        .filter(Invitation::isExtra)
-                        .map(setting -> recode(setting, Base64.getEncoder()::encode))
-                        .toList())
-                + text
-                + SUM
-                + sum(text.toString());
+        return extras.text() + text + SUM + sum(text.toString());
     }
 
     /**
@@ -240,7 +232,7 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
         }
         Extras extras = Extras.parse(given.substring(0, start));
         Stream.of(Extras.checked(given.substring(0, start)).split(",", -1))
-                .filter(Invitation::isExtra)
+                .filter(Invitation::isSetting)
                 .map(setting -> recode(setting, Base64.getDecoder()::decode))
                 .forEach(settings::add);
         return new Invitation(settings, files, extras);
@@ -257,9 +249,9 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
                 : setting;
     }
 
-    /** Whether {@code KEY=VALUE} is a setting that version 0.2.0 would reject. */
-    private static boolean isExtra(String setting) {
-        return Scope.INVITED_AS_EXTRA.settings().anyMatch(extra -> setting.startsWith(extra.key() + "="));
+    /** Whether a field of the {@link Extras} is a setting that invitations pass on. */
+    private static boolean isSetting(String field) {
+        return Scope.INVITED.settings().anyMatch(setting -> field.startsWith(setting.key() + "="));
     }
 
     /** The setting among {@link #FILES} that {@code KEY=VALUE} sets. */

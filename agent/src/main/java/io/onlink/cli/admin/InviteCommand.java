@@ -8,7 +8,6 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.base.key.NodeKeyPair;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
 import io.onlink.command.client.AgentClient;
@@ -16,8 +15,6 @@ import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.Answers;
 import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostKeys;
-import io.onlink.core.mesh.Placeholder;
-import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.grants.Authority;
@@ -28,7 +25,6 @@ import io.onlink.feature.grants.command.NameCheck;
 import io.onlink.feature.grants.command.token.TokenGate;
 import io.onlink.feature.rotation.command.KeyCommands;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -125,11 +121,7 @@ public final class InviteCommand {
         boolean named = GrantRequest.changesMember(call)
                 || !call.values(Options.INVITED).isEmpty();
         Optional<String> signers = Optional.ofNullable(files.get(Setting.AUTHORITY));
-        if (!call.value(Options.SIGNER, "").isEmpty() && !named) {
-            GrantRequest request = new GrantRequest(call, agent, authority.orElseThrow(), signers);
-            GrantRequest.Issued issued = addBothGrants(request, host, files);
-            extras = new Invitation.Extras(retired, witnesses, issued.key(), issued.grant());
-        } else if (authority.isPresent() && host.containsKey(Setting.NODE_NAME)) {
+        if (authority.isPresent() && host.containsKey(Setting.NODE_NAME)) {
             GrantRequest.Issued issued = addGrant(new GrantRequest(call, agent, authority.get(), signers), host, files);
             extras = new Invitation.Extras(
                     retired, witnesses, issued.key(), issued.key().isPresent() ? issued.grant() : "");
@@ -222,30 +214,5 @@ public final class InviteCommand {
                 .limit(1)
                 .forEach(problem ->
                         call.streams().err().println("onlink: warning: on the host that invites, " + problem));
-    }
-
-    /**
-     * Handles {@code --authority} with {@code --node-name}. It adds a second grant without a node key to the files.
-     * Only a host with version 0.2.0 uses that grant, and the revocation of the name ends both.
-     */
-    private static GrantRequest.Issued addBothGrants(
-            GrantRequest request, Map<Setting, String> host, Map<Setting, String> files)
-            throws ConfigException, ExitException {
-        if (!host.containsKey(Setting.NODE_NAME) || !host.containsKey(Setting.NODE_IP)) {
-            throw ExitException.config("a grant is for one host; add its NAME and ADDRESS");
-        }
-        NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
-        Granting.Wish wish = wish(request.call(), host);
-        List<Ipv4> addresses = new ArrayList<>(wish.addresses());
-        // A host with only a private address may turn out to be behind shared NAT, so it also gets its placeholder.
-        boolean isPrivate = Ipv4.parse(host.get(Setting.NODE_IP)).isPrivate();
-        if (host.getOrDefault(Setting.PUBLIC_IP, isPrivate ? "shared" : "").equals("shared")) {
-            addresses.add(Placeholder.of(key.key()));
-        }
-        GrantRequest.Issued issued =
-                request.issueAnywhere(new Granting.Wish(wish.name(), addresses, wish.subnets(), wish.lans()), key);
-        Grant keyless = new Grant(wish.name(), wish.addresses(), issued.holder().prefixes());
-        files.put(Setting.GRANT, request.authority().sign(keyless, request.signers()));
-        return issued;
     }
 }

@@ -99,13 +99,6 @@ public final class AgentCommands {
                     .show(call);
         } catch (IllegalArgumentException e) {
             throw ExitException.config("explain: " + e.getMessage());
-        } catch (ExitException e) {
-            if (Ip.isMeant(word) || e.status() != ExitException.UNAVAILABLE) {
-                throw e;
-            }
-            // Scripts rely on this status for a word that leads to no address.
-            throw ExitException.config("explain: '" + word
-                    + "' is not an address, and only the agent knows the names of hosts: " + e.getMessage());
         }
     }
 

@@ -134,7 +134,7 @@ final class NatSetup {
         boolean assumed = advice.isEmpty() || mayNeedUntestedCarrier();
         if (assumed) {
             out.println("note: only the gossip port is known to pass. If a router forwards just that port, "
-                    + (advice.isEmpty() ? "upgrade" : "open UDP port 5118 on")
+                    + (advice.isEmpty() ? "check the agents of" : "open UDP port 5118 on")
                     + " the public members. Then run 'onlink reset', and join with --public-ip shared");
         }
         return assumed;
@@ -158,7 +158,7 @@ final class NatSetup {
                 .filter(text -> !text.isEmpty())
                 .findFirst();
         if (advice.isEmpty()) {
-            return "the public members of the invitation are too old, or are still starting. Upgrade them, and invite again";
+            return "no public member of the invitation has tested its NAT. They may still be starting; try again";
         } else if (ofMesh.isPresent()) {
             return Problem.printable(ofMesh.get());
         } else if (!Selection.allows(config, "wireguard")
@@ -168,7 +168,7 @@ final class NatSetup {
         } else if (!hasWireGuard.getAsBoolean()) {
             return "its kernel lacks the module wireguard. Install the kernel's extra modules";
         } else if (!keys.grantHasPlaceholder()) {
-            return "its grant lacks a placeholder. Invite again on a current member, with --public-ip shared";
+            return "its grant lacks a placeholder. Invite again with --public-ip shared";
         }
         return isTaken() ? "another host has the placeholder of its node key. Invite again" : "";
     }

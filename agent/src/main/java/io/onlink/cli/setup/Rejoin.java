@@ -122,7 +122,7 @@ final class Rejoin {
                 && RejoinFile.read(config.stateDir()).isEmpty();
         if (former && config.sharedNat() && !keys.grantHasPlaceholder()) {
             throw ExitException.config(
-                    "the grant of the invitation lacks a placeholder; invite again on a current member, with --public-ip shared");
+                    "the grant of the invitation lacks a placeholder; invite again with --public-ip shared");
         }
         addSeeds(former);
         if ((changed && neverJoined) || (former && config.autoSubnet().isPresent())) {

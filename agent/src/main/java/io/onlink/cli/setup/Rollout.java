@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -53,17 +52,13 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
     /**
      * Prints the line for the hosts that have other values, and a note for those that it cannot cover.
      *
-     * @param peers show which hosts are short-lived, and which version they run
+     * @param peers show which hosts are short-lived
      */
     public void print(List<Setting> settings, List<Answers.OtherHost> hosts, List<Advertisement> peers)
             throws ExitException {
         Map<String, String> own = MeshWide.settings(config);
-        boolean editsList = settings.stream().anyMatch(this::isRelative);
-        // The command of version 0.4.0 lacks += and -=.
-        Set<NodeName> tooOld =
-                names(peers, advert -> editsList && advert.run().version().startsWith("0.4."));
         List<Answers.OtherHost> differing = new ArrayList<>();
-        List<NodeName> older = new ArrayList<>();
+
         List<NodeName> unknown = new ArrayList<>();
         for (Answers.OtherHost host : hosts) {
             boolean differs = settings.stream()
@@ -73,16 +68,9 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
                                     .contains(own.getOrDefault(setting.key(), "")));
             if (host.address().isEmpty()) {
                 unknown.add(host.name());
-            } else if (differs && (host.lacksSetCommand() || tooOld.contains(host.name()))) {
-                older.add(host.name());
             } else if (differs) {
                 differing.add(host);
             }
-        }
-        if (!older.isEmpty()) {
-            call.out()
-                    .println("note: the version on " + Problem.some(older)
-                            + " lacks this command; upgrade it, or edit its file and restart its agent");
         }
         if (!unknown.isEmpty()) {
             call.out()
@@ -90,19 +78,16 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
                             + " are not known; when 'onlink members' shows them, run this command again");
         }
         if (!differing.isEmpty()) {
-            Set<NodeName> shortLived = names(peers, Advertisement::isEphemeral);
+            Set<NodeName> shortLived = peers.stream()
+                    .filter(Advertisement::isEphemeral)
+                    .map(Advertisement::name)
+                    .collect(Collectors.toSet());
             differing.sort(Comparator.comparing(host -> shortLived.contains(host.name())));
             List<NodeName> names =
                     differing.stream().map(Answers.OtherHost::name).toList();
-            List<NodeName> leftOut =
-                    Stream.concat(older.stream(), unknown.stream()).toList();
             call.out().println("To do the same on " + Problem.some(names) + ", run this where you can log in to them:");
-            call.out().println("    " + line(settings, differing, leftOut, shortLived));
+            call.out().println("    " + line(settings, differing, unknown, shortLived));
         }
-    }
-
-    private static Set<NodeName> names(List<Advertisement> peers, Predicate<Advertisement> which) {
-        return peers.stream().filter(which).map(Advertisement::name).collect(Collectors.toSet());
     }
 
     /**
@@ -145,7 +130,6 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
                         .collect(Collectors.joining(" "));
     }
 
-    /** A whole value gets its main spelling, because older versions do not know all other spellings. */
     private Stream<String> arguments(Setting setting) {
         if (isRelative(setting)) {
             return typed.stream().filter(one -> one.setting() == setting).map(Assignment::text);

@@ -93,7 +93,7 @@ public final class AgentClient {
 
     /** Returns whether the given host has no problem. An empty {@code host} means this host. */
     public boolean isHealthy(Optional<String> host) throws ExitException {
-        return (host.isPresent() ? get("/v1/check/" + host.get()) : get("/v1/check", "/readyz")).status() == OK;
+        return get("/v1/check" + host.map(name -> "/" + name).orElse("")).status() == OK;
     }
 
     public Printout members(Printout.Style style) throws ExitException {
@@ -107,8 +107,7 @@ public final class AgentClient {
     /** Returns the paths from this host to the given peer, or to all peers if {@code peer} is empty. */
     public Printout paths(Optional<String> peer, Printout.Style style) throws ExitException {
         String to = peer.map(name -> "/to/" + name).orElse("");
-        String path = "/v1/paths" + style.ending + to;
-        return style == Printout.Style.TERMINAL ? page(path, "/v1/paths" + to) : page(path);
+        return page("/v1/paths" + style.ending + to);
     }
 
     public Printout allPaths(Printout.Style style) throws ExitException {
@@ -223,9 +222,8 @@ public final class AgentClient {
 
     public Answers.Offer offer() throws ExitException {
         String mesh = required(get("/v1/mesh"));
-        // An agent of version 0.2.0 lacks /v1/invite, and has no keys in its state directory.
-        Reply more = get("/v1/invite");
-        return parse(mesh, page -> Answers.Offer.parse(page, more.status() == OK ? more.body() : "", agent.stateDir()));
+        String more = required(get("/v1/invite"));
+        return parse(mesh, page -> Answers.Offer.parse(page, more));
     }
 
     public Answers.Targets targets() throws ExitException {
@@ -338,20 +336,16 @@ public final class AgentClient {
         }
     }
 
-    public Printout page(String page, String... ofOlderAgents) throws ExitException {
-        return new Printout(accepted(get(page, ofOlderAgents)));
+    public Printout page(String page) throws ExitException {
+        return new Printout(accepted(get(page)));
     }
 
     public Printout post(String page) throws ExitException {
         return new Printout(accepted(ask("POST", page)));
     }
 
-    private Reply get(String page, String... ofOlderAgents) throws ExitException {
-        Reply reply = ask("GET", page);
-        for (String older : ofOlderAgents) {
-            reply = reply.status() == NOT_FOUND ? ask("GET", older) : reply;
-        }
-        return reply;
+    private Reply get(String page) throws ExitException {
+        return ask("GET", page);
     }
 
     private Optional<Reply> tryAsk(String method, String page) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Parses the agent's line-based pages into checked values. The formats differ from page to page, and cannot change
- * because released versions use them. Each parser throws {@link IllegalArgumentException} for invalid text.
+ * because the last release uses them. Each parser throws {@link IllegalArgumentException} for invalid text.
  */
 public final class Answers {
     private Answers() {}
@@ -76,11 +76,6 @@ public final class Answers {
                     fields.stream().skip(1).findFirst().map(Ipv4::parse),
                     byKey(fields.stream().skip(2)));
         }
-
-        /** Returns whether the host is too old for {@code onlink set}. All later versions report {@code names}. */
-        public boolean lacksSetCommand() {
-            return !settings.isEmpty() && !settings.containsKey(Setting.NAMES.key());
-        }
     }
 
     /**
@@ -92,7 +87,7 @@ public final class Answers {
      * @param witnesses members that can tell a new host its public address
      */
     public record Offer(List<String> settings, Map<Setting, Path> files, List<Seed> witnesses, Path stateDir) {
-        static Offer parse(String mesh, String more, Path usualStateDir) {
+        static Offer parse(String mesh, String more) {
             List<String> settings = new ArrayList<>();
             Map<Setting, Path> files = new EnumMap<>(Setting.class);
             for (String line : mesh.lines().toList()) {
@@ -108,12 +103,12 @@ public final class Answers {
                     throw new IllegalArgumentException("an invitation cannot have the setting " + parts[0]);
                 }
             }
-            String[] lines = more.split("\n", 2);
+            String[] lines = checked(more, ".*\n.+").split("\n", 2);
             return new Offer(
                     settings,
                     files,
                     InputText.values(lines[0]).stream().map(Seed::parse).toList(),
-                    lines.length == 2 ? Path.of(lines[1]) : usualStateDir);
+                    Path.of(lines[1]));
         }
     }
 

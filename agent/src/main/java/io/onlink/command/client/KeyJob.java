@@ -66,12 +66,12 @@ public record KeyJob(String words, String statement) {
                 keepKey ? "" : ROTATION);
     }
 
-    /** Returns the job that hands a signed removal to the agent. An agent of version 0.5.0 lacks this job. */
+    /** Returns the job that hands a signed removal to the agent. */
     public static KeyJob revoke(Removal removal) {
         return new KeyJob("revoke/" + removal.toString().replace(' ', '/'), "");
     }
 
-    /** Returns the job that lists the hosts to forget: by default, all gone hosts. Agents up to 0.7.0 take no names. */
+    /** Returns the job that lists the hosts to forget: by default, all gone hosts. */
     public static KeyJob planForgetting(List<NodeName> hosts, boolean signs) {
         if (hosts.isEmpty()) {
             return new KeyJob("gone" + signing(signs), "forget .+");

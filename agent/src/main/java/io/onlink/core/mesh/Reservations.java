@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The part of an advertisement in which a newcomer names the subnet that it wants, and other nodes object. No route
- * depends on these values, and agents of version 0.1.0 ignore them.
+ * depends on these values.
  *
  * @param wanted the subnet that this node chooses if no other node objects
  * @param wantedIpv6 the IPv6 subnet that this node takes together with a wanted IPv4 subnet

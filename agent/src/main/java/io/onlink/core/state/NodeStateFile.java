@@ -26,10 +26,7 @@ public final class NodeStateFile {
     /** The size limit when a file is read, in bytes; enough for a seniority, a node name and all its subnets. */
     private static final int MAX_BYTES = 4096;
 
-    /**
-     * The claim's IPv6 subnets have their own file. After a downgrade to version 0.1.0, the agent could not use a file
-     * {@code seniority} that had them, and would lose its seniority.
-     */
+    /** The claim's IPv6 subnets have their own file, beside the file {@code seniority}. */
     private static final StateFile IPV6_FILE = StateFile.SENIORITY6;
 
     /** The whole text of the file {@code seniority} after this node has given up its subnets, as in a leave. */

@@ -205,7 +205,7 @@ public final class Preparation {
         return config.insecure() || Files.exists(config.keyFile());
     }
 
-    /** The kind of subnets, if a mesh has existed although the Secret is empty: before its loss, in an older release, or at the seeds. */
+    /** The kind of subnets, if a mesh has existed although the Secret is empty: before its loss, or at the seeds. */
     private Optional<String> traces(ClusterNode own) throws ApiException, IOException {
         Optional<String> label = own.subnetLabel().isEmpty() ? nodes.anyLabel() : Optional.of(own.subnetLabel());
         if (label.isPresent()) {
@@ -249,7 +249,7 @@ public final class Preparation {
         }
     }
 
-    /** The manifests of 0.2.0 had both settings. Only a setting may make the agent drop peers or choose another subnet, not a default. */
+    /** Only a setting may make the agent drop peers or choose another subnet, not a default. */
     private void checkKeepsSubnets(List<Prefix> network) throws NotYet {
         List<Prefix> own = state.subnets();
         if (!isSet(Setting.OVERLAY_CIDR)) {

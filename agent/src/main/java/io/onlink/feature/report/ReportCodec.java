@@ -1,7 +1,6 @@
 package io.onlink.feature.report;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.onlink.base.config.Setting;
 import io.onlink.core.status.Report;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -20,6 +19,8 @@ public final class ReportCodec {
     private static final int MAX_BOOTS = 1024;
     private static final int FIXED_BYTES = 8 * 1024;
     private static final int PATH_BYTES = 512;
+
+    /** An agent of 0.8.0 writes a colon after the key of a setting that may vary between hosts. */
     private static final Pattern SEPARATOR = Pattern.compile("=|: ");
 
     /** Caches the parsed settings by their text, because thousands of nodes report the same settings. */
@@ -36,7 +37,7 @@ public final class ReportCodec {
                 .setProblemCode(report.problemCode())
                 .setProblem(report.problem())
                 .setSettings(report.settings().entrySet().stream()
-                        .map(one -> line(one.getKey(), one.getValue()))
+                        .map(one -> one.getKey() + "=" + one.getValue())
                         .collect(Collectors.joining("\n")))
                 .setPeers(report.peers())
                 .setReached(report.reached())
@@ -52,14 +53,6 @@ public final class ReportCodec {
                         .setCarrier(path.carrier())
                         .setText(path.text())));
         return message.build().toByteArray();
-    }
-
-    /**
-     * Formats one setting of a report. A setting that may differ between hosts gets a colon in place of "=". Agents up
-     * to 0.6.0 skip such a line; they read only 24 lines, and show different values of any key as a mistake.
-     */
-    private static String line(String key, String value) {
-        return key + (Setting.mayVary(key) || key.equals(Report.TOKENS) ? ": " : "=") + value;
     }
 
     /** Decodes a report. Returns empty if the report is malformed, or has more than {@code maxPaths} paths. */

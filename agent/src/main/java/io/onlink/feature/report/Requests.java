@@ -83,7 +83,7 @@ public final class Requests implements AutoCloseable {
         VERDICT(4),
         /** The boot ids of the runs that have left in the last hour, 8 bytes each. */
         LEFT(5),
-        /** The peers whose agents are silent, a line each. Agents up to 0.6.0 answer {@link Outcome#UNKNOWN}. */
+        /** The peers whose agents are silent, a line each. */
         SILENT(6);
 
         final int code;

@@ -50,7 +50,7 @@ public final class LocalServices implements AutoCloseable {
 
     /**
      * After this many changes of its instances, the agent begins a new run, which keeps all routes and resets the
-     * incarnation to 0. Each change raises the incarnation. Agents of all versions accept an incarnation above 1,024
+     * incarnation to 0. Each change raises the incarnation. Agents accept an incarnation above 1,024
      * only from the member itself, which not every host can ask.
      */
     private static final int CHANGES_OF_A_RUN = 500;

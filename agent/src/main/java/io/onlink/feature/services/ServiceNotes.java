@@ -104,10 +104,9 @@ final class ServiceNotes {
                 offers(isMarked.and(one -> one.state() == State.STANDBY)),
                 "a waiting instance takes over when no other one serves; stop it if its data is outdated");
         note(
-                "these offers of single services lack the label onlink.single, or come from a host with 0.6.0",
+                "these offers of single services lack the label onlink.single",
                 offers(counts.and(isMarked.negate()).and(one -> single.contains(one.service()))),
-                "hosts with 0.6.0 can send clients to a second instance. Stop that instance, or give it the label on an"
-                        + " upgraded host");
+                "stop such an instance, or give it the label");
         Map<String, Set<String>> hostsOfAlias = new TreeMap<>();
         for (Listing one : listings) {
             if (one.isOk() && one.instance().role() == Role.ALIAS) {

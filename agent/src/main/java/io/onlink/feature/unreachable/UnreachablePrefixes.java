@@ -159,7 +159,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
      * If {@code onlink forget} removed one of {@code hosts}, stops keeping a route of type "unreachable" for each
      * former peer's subnet that has no recorded owner and lies in the mesh's address range. Such a subnet cannot be
      * matched to one of {@code hosts}, and its route would otherwise stay for good. The subnet of a host that is still
-     * expected has a recorded owner, unless a release before 0.6.0 saw that host die.
+     * expected has a recorded owner, unless the stored list of subnets names no owners.
      * With {@code encrypt: require}, this method does nothing.
      */
     @Override

@@ -168,7 +168,6 @@ public record NftSet(String name, Kind kind, Key key, int capacity) {
     boolean matches(AttributeReader attributes) throws NetlinkException {
         return attributes.findBe32(NftUapi.NFTA_SET_FLAGS, kind.flags) == kind.flags
                 && attributes.findBe32(NftUapi.NFTA_SET_KEY_LEN, key.bytes) == key.bytes
-                // A log without counters, as 0.6.0 writes it, is no reason to write the table again.
-                && (kind == Kind.LOG || attributes.find(NftUapi.NFTA_SET_EXPR) == (kind == Kind.COUNTERS));
+                && attributes.find(NftUapi.NFTA_SET_EXPR) == (kind == Kind.COUNTERS || kind == Kind.LOG);
     }
 }

@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,13 +32,16 @@ class InvitationTest {
     }
 
     @Test
-    void newerSettingsGoWhereEarlierReleasesIgnoreThem() throws Exception {
-        Invitation invitation = new Invitation(List.of("seed=192.0.2.1", "wireguard=auto", "relay=auto"), Map.of());
+    void onlyExtrasComeBeforeTheInvitation() throws Exception {
+        Invitation invitation = new Invitation(
+                List.of("seed=192.0.2.1", "relay=auto"),
+                Map.of(),
+                new Invitation.Extras(List.of("c9f1fea2"), List.of(), Optional.empty(), ""));
         assertThat(invitation.text())
-                .matches(
-                        "onlink-keys-1,wireguard=auto,relay=auto,check=.{8},onlink-secret-invitation-1,seed=192.0.2.1,sum=.{8}");
+                .matches("onlink-keys-1,retired=c9f1fea2,check=.{8},"
+                        + "onlink-secret-invitation-1,seed=192.0.2.1,relay=auto,sum=.{8}");
         assertThat(read(invitation.text(), StandardCharsets.UTF_8)).isEqualTo(invitation);
-        assertThatThrownBy(() -> read(invitation.text().replace("relay=auto", "relay=off"), StandardCharsets.UTF_8))
+        assertThatThrownBy(() -> read(invitation.text().replace("c9f1", "c9f2"), StandardCharsets.UTF_8))
                 .hasMessageContaining("damaged");
     }
 
@@ -112,7 +116,7 @@ class InvitationTest {
     }
 
     @Test
-    void rulesGoWhereEarlierReleasesRefuseThem() throws Exception {
+    void rulesTravelInBase64() throws Exception {
         Invitation invitation =
                 new Invitation(List.of("access=enforce", "allow=web-*:all@db-*", "shared-rules=true"), Map.of());
         assertThat(invitation.text())

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** An invitation that 0.4.0 has printed for a host with only a private address. */
 class Released040InvitationTest {
-    private static final Path FILE = Recorded040.WIRE.resolve("invitation.txt");
+    private static final Path FILE = Recorded040.STATE.resolve("invitation.txt");
 
     @Test
     void grantNamesThePlaceholder() throws IOException {
@@ -35,12 +35,10 @@ class Released040InvitationTest {
                         Optional.of(key.fingerprint())));
     }
 
-    /** Earlier versions would reject {@code names} in the second part. */
     @Test
-    void namesStayInTheFirstPart() throws IOException {
+    void settingsOfTheFirstPartAreRead() throws IOException {
         Invitation invitation = read();
-        assertThat(invitation.settings()).contains("names=true");
-        assertThat(Files.readAllLines(FILE)).endsWith(invitation.text());
+        assertThat(invitation.settings()).contains("names=true", "wireguard=auto", "relay=auto");
     }
 
     private static Invitation read() throws IOException {

@@ -11,14 +11,13 @@ import org.junit.jupiter.api.Test;
 
 /** An invitation that 0.5.0 has printed in a mesh with {@code dns: true}. */
 class Released050InvitationTest {
-    /** Earlier versions would reject {@code dns} in the second part. */
+
     @Test
-    void dnsStaysInTheFirstPart() throws IOException {
-        Path file = Recorded050.WIRE.resolve("invitation.txt");
+    void dnsInTheFirstPartIsRead() throws IOException {
+        Path file = Recorded050.STATE.resolve("invitation.txt");
         try (InputStream in = Files.newInputStream(file)) {
             Invitation invitation = Invitation.read(in);
             assertThat(invitation.settings()).contains("dns=true");
-            assertThat(Files.readAllLines(file)).endsWith(invitation.text());
         }
     }
 }

@@ -36,13 +36,10 @@ class Released060InvitationTest {
         assertThat(renewal.verified().orElseThrow().subnets()).contains(Prefix.parse("192.168.7.0/24"));
     }
 
-    /** Reads an invitation file of release 0.6.0, and checks that the current code encodes it as the same text. */
     private static Invitation read(String name) throws IOException {
-        Path file = Recorded060.WIRE.resolve(name);
+        Path file = Recorded060.STATE.resolve(name);
         try (InputStream in = Files.newInputStream(file)) {
-            Invitation invitation = Invitation.read(in);
-            assertThat(Files.readAllLines(file)).endsWith(invitation.text());
-            return invitation;
+            return Invitation.read(in);
         }
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** An invitation that 0.3.0 has printed. */
 class ReleasedInvitationTest {
-    private static final Path FILE = Recorded.WIRE.resolve("invitation.txt");
+    private static final Path FILE = Recorded.STATE.resolve("invitation.txt");
 
     @Test
     void settingsAndKeysAreRead() throws Exception {
@@ -48,11 +48,6 @@ class ReleasedInvitationTest {
                         List.of(Recorded.nodeIp(6)),
                         List.of(Prefix.parse("10.42.6.0/24"), Prefix.parse("fd42:0:0:6::/64")),
                         Optional.of(key)));
-    }
-
-    @Test
-    void sameTextIsPrinted() throws IOException {
-        assertThat(Files.readAllLines(FILE)).endsWith(read().text());
     }
 
     private static Invitation read() throws IOException {

@@ -156,7 +156,7 @@ public final class GeneratedMembers {
                                         : "172.16.165." + host)
                         .bits())
                 .setGossipPort(pick(random, 1, 5114, 65535))
-                .setVersion(pick(random, "", "0.2.0", "\"\\{}%s", "~".repeat(64)))
+                .setVersion(pick(random, "", "0.9.0", "\"\\{}%s", "~".repeat(64)))
                 .setEstablished(random.nextBoolean())
                 .setFeatures(pick(random, 0, -1, random.nextInt(), random.nextInt()));
         int ipv6 = rarely() ? 15 : random.nextInt(2);

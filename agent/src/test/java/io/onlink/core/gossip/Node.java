@@ -99,7 +99,7 @@ public final class Node implements AutoCloseable, Membership.Listener {
                 port,
                 List.of(Prefix.parse("10.42." + n + ".0/24")),
                 n,
-                "0.1.0");
+                "0.9.0");
     }
 
     public static String seed(int n, int port) {

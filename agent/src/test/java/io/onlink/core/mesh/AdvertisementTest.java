@@ -29,10 +29,10 @@ class AdvertisementTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0, 5114,  1, 0.1.0, boot id 0 of node b is reserved",
-        "1, 0,     1, 0.1.0, gossip port 0 of node b is not 1 to 65535",
-        "1, 65536, 1, 0.1.0, gossip port 65536 of node b is not 1 to 65535",
-        "1, 5114, 65, 0.1.0, 'node b advertises 65 subnets, more than 64'",
+        "0, 5114,  1, 0.9.0, boot id 0 of node b is reserved",
+        "1, 0,     1, 0.9.0, gossip port 0 of node b is not 1 to 65535",
+        "1, 65536, 1, 0.9.0, gossip port 65536 of node b is not 1 to 65535",
+        "1, 5114, 65, 0.9.0, 'node b advertises 65 subnets, more than 64'",
         "1, 5114,  1, '0 1', version text of node b is too long or not plain text",
         "1, 5114,  1, '0\u001b[2J', version text of node b is too long or not plain text",
     })

@@ -20,8 +20,17 @@ class FeatureTest {
         "KEY_EXCHANGE, 6",
         "ENCRYPT, 7",
         "ENCRYPT_REQUIRED, 8",
+        "WIREGUARD, 10",
+        "DETOURS, 11",
+        "RELAYED, 12",
+        "RELAYS, 13",
+        "EPHEMERAL, 14",
         "TRIAL_SOURCES, 16",
-        "AVOIDS_FRAGMENTS, 17"
+        "AVOIDS_FRAGMENTS, 17",
+        "BRIDGE, 18",
+        "CHECKS_BACK, 20",
+        "BEHIND_SHARED_NAT, 21",
+        "DNS, 23"
     })
     void bitsNeverChange(Feature feature, int bit) {
         assertThat(Feature.encode(Set.of(feature))).isEqualTo(1 << bit);

@@ -41,7 +41,7 @@ class SiteTest {
     }
 
     @Test
-    void releasedAgentsSeeThePublicAddress() throws Exception {
+    void nodeIpOnTheWireIsThePublicAddress() throws Exception {
         assertThat(io.onlink.proto.v1.Advertisement.parseFrom(AdvertisementCodec.encode(B))
                         .getNodeIp())
                 .isEqualTo(Ipv4.parse("203.0.113.2").bits());

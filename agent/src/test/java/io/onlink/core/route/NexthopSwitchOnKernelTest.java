@@ -41,9 +41,9 @@ class NexthopSwitchOnKernelTest {
     }
 
     @Test
-    void upgradeAndDowngradeKeepEveryRoute() throws Exception {
+    void switchInBothDirectionsKeepsEveryRoute() throws Exception {
         Namespace.inside(() -> {
-            // The routes that version 0.1.0 leaves behind.
+            // The routes of an agent that has used nexthop objects.
             run("ip nexthop add id 114000001 via 172.16.165.244 dev tunl1 onlink proto 114");
             run("ip nexthop add id 114000002 via 172.16.168.113 dev tunl1 onlink proto 114");
             run("ip route add 10.42.2.0/24 nhid 114000001 proto 114");

@@ -34,7 +34,7 @@ class NexthopSwitchTest {
 
     private final FakeKernel kernel = new FakeKernel("172.16.165.33/24", true);
 
-    /** An agent that uses nexthop objects above this number of peers. 0 is how version 0.1.0 always did it. */
+    /** An agent that uses nexthop objects above this number of peers. */
     private Reconciler agent(int limit) {
         return new Reconciler(kernel, AT_A, limit, List.of());
     }
@@ -45,7 +45,7 @@ class NexthopSwitchTest {
     }
 
     @Test
-    void upgradeMakesRoutesPlainInPlace() throws KernelException {
+    void smallMeshMakesRoutesPlainInPlace() throws KernelException {
         pass(agent(0), B_AND_C);
         assertThat(kernel).hasToString(WITH_OBJECTS);
         kernel.written();
@@ -60,7 +60,7 @@ class NexthopSwitchTest {
     }
 
     @Test
-    void downgradeAddsNexthopObjectsInPlace() throws KernelException {
+    void largeMeshAddsNexthopObjectsInPlace() throws KernelException {
         pass(agent(Reconciler.MAX_PLAIN_PEERS), B_AND_C);
         kernel.written();
         pass(agent(0), B_AND_C);

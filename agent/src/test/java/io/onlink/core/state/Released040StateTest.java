@@ -30,7 +30,6 @@ class Released040StateTest {
                 .filteredOn(Advertisement::hasPlaceholder)
                 .extracting(peer -> peer.name() + " " + peer.nodeIp() + " " + peer.privateIp())
                 .containsExactly("h5 198.19.130.16 192.168.1.5");
-        assertThat(STATE.path().resolve("view")).hasBinaryContent(PeerCacheFile.encode(peers));
     }
 
     @Test

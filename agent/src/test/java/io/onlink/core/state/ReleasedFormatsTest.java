@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reads the state directory of an agent of ed694e4, and writes the same bytes again, so that upgrade and downgrade both
- * work. {@code OriginalStateTest} reads its file {@code before}.
+ * Reads the state directory of an agent of ed694e4, and writes the same bytes again.
+ * {@code OriginalStateTest} reads its file {@code before}.
  */
 class ReleasedFormatsTest {
     @TempDir

@@ -233,7 +233,7 @@ class ServicesTest {
         hear(Map.of(), "ops db 10.42.4.2");
 
         assertThat(services.hostsFile()).isEqualTo("10.42.4.2 db.onlink\n");
-        assertThat(notes()).contains("host with 0.6.0: db@db-1");
+        assertThat(notes()).contains("onlink.single: db@db-1");
     }
 
     @Test

@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.onlink.extension.original.OriginalState;
-import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.released.Recorded;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalInt;
-import java.util.regex.Matcher;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,11 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedNotesTest {
     @Test
     void sysctlsAndLinksAreRead(@TempDir Path directory) throws IOException {
-        String notes = Files.readString(Recorded.STATE.resolve("before"));
-        Files.writeString(
-                directory.resolve("before"),
-                notes.replaceFirst("here = .*", Matcher.quoteReplacement("here = " + ProcFiles.here())));
-        OriginalState original = OriginalState.in(directory);
+        OriginalState original = Recorded.notes(Recorded.STATE, directory);
+
         assertThat(original.sysctls())
                 .hasSize(5)
                 .contains(entry("ip_forward", 0), entry("../ipv6/conf/eth0/accept_ra", 1));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class AgentMetricsTest {
     private static final String TEXT = "text/plain;version=0.0.4";
 
-    private final AgentMetrics metrics = new AgentMetrics("0.1.0", "0123456789ab", 128);
+    private final AgentMetrics metrics = new AgentMetrics("0.9.0", "0123456789ab", 128);
 
     @Test
     void everySeriesStartsAtZero() throws IOException {

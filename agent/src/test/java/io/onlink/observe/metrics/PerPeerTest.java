@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PerPeerTest {
     private static AgentMetrics metrics(int limit) {
-        AgentMetrics metrics = new AgentMetrics("0.1.0", "0", limit);
+        AgentMetrics metrics = new AgentMetrics("0.9.0", "0", limit);
         metrics.add(to -> to.peers()
                 .forEach(peer ->
                         to.set(Metric.PEER_ROUTE_INSTALLED, 1, peer.name().text())));

@@ -19,7 +19,7 @@ class PromtoolIT {
 
     @Test
     void promtoolAcceptsAScrape() throws IOException, InterruptedException {
-        AgentMetrics metrics = Scrapes.withEverySeries(new AgentMetrics("0.1.0", "0123456789ab", 1));
+        AgentMetrics metrics = Scrapes.withEverySeries(new AgentMetrics("0.9.0", "0123456789ab", 1));
         Path page = Files.writeString(directory.resolve("page"), metrics.scrape("text/plain;version=0.0.4"));
         Process promtool = new ProcessBuilder(promtool(), "check", "metrics")
                 .redirectInput(page.toFile())

@@ -32,7 +32,7 @@ class ScrapeLintTest {
     private final List<String> lines = page().lines().toList();
 
     private static String page() {
-        AgentMetrics metrics = Scrapes.withEverySeries(new AgentMetrics("0.1.0", "a\"b\\c\nd", 1));
+        AgentMetrics metrics = Scrapes.withEverySeries(new AgentMetrics("0.9.0", "a\"b\\c\nd", 1));
         metrics.passed("event", 1_000_000);
         return metrics.scrape("text/plain;version=0.0.4");
     }

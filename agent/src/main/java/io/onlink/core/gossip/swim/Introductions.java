@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * the seed one message and has no deadline.
  *
  * <p>The request is a {@link Message.PingRequest} with the sequence number {@value #SEQ} and an unknown member as its
- * target. Agents up to 0.4.0 ignore it.
+ * target.
  */
 final class Introductions {
     /**

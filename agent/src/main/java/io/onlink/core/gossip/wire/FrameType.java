@@ -16,11 +16,11 @@ public enum FrameType {
     REQUEST(9),
     /** Carries the page of this agent's report that another agent has asked for with a {@link #REQUEST}. */
     REPLY(10),
-    /** A signed order to change the mesh key or remove a host. The receiver must advertise a node key. */
+    /** A signed order to change the mesh key or remove a host. */
     ORDER(11),
     /** A host's answer to an {@link #ORDER}, which is a signed request to change the mesh key or remove a host. */
     RECEIPT(12),
-    /** Asks which source address the receiver sees, to detect NAT. The receiver must advertise a node key. */
+    /** Asks which source address the receiver sees, to detect NAT. */
     WHERE(13),
     /** Answers a {@link #WHERE} with the source address of that frame on arrival: the asker's address after NAT. */
     SEEN(14),

@@ -119,9 +119,8 @@ public final class LocalClaim {
 
     /**
      * Updates the generation, the seniority and the subnets in this node's advertisement. The generation is raised
-     * above that of every earlier run. It is also raised above that of any host that wrongly uses this node's name,
-     * because agents of version 0.1.0 give a name to the highest generation. A claim without seniority inherits it from
-     * an earlier run with the same subnets, or else ranks after all other members once they are known.
+     * above that of every earlier run. A claim without seniority inherits it from an earlier run with the same
+     * subnets, or else ranks after all other members once they are known.
      *
      * <p>Generation and seniority stop at {@link ClaimPolicy#MAX_COUNT}, because other nodes refuse anything above. Two
      * claims with the same seniority are ordered by name.
@@ -148,11 +147,6 @@ public final class LocalClaim {
             boolean nameIsFree = nameKeeper().nodeIp().equals(now.nodeIp());
             boolean established = now.established() ? nameIsFree || keepsName : nameIsFree && recent.isEmpty();
             now = now.claiming(nameIsFree || keepsName ? subnets : List.of(), established);
-            if (established) {
-                namesakes.stream()
-                        .filter(this::isToFollow)
-                        .forEach(other -> now = now.ranked(after(other.generation()), now.seniority()));
-            }
         }
         return !now.equals(before);
     }

@@ -122,7 +122,7 @@ public record Ownership(Map<NodeName, Peer> owners, List<Rejection> rejections) 
             if (!isInOverlay(subnet)) {
                 return reject(advert, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is not inside " + rules.overlay());
             }
-            // Only IPv6 must be unicast: version 0.1.0 has no such rule for IPv4, and all nodes must agree on owners.
+            // Only IPv6 must be unicast: 0.8.0 has no such rule for IPv4, and all nodes must agree on owners.
             if (subnet.family() == Family.IPV6 && !subnet.base().isUnicast()) {
                 return reject(advert, subnet, Reason.OUTSIDE_OVERLAY, subnet + " is neither unique local nor global");
             }

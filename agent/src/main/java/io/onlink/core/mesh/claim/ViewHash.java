@@ -27,7 +27,7 @@ public final class ViewHash {
     /**
      * Returns a hash of the name, node IP and subnets of this node and of each peer that is not {@code silent}: the
      * first 8 bytes of SHA-256 over one line for each node, sorted by name. IPv6 subnets count only if every node has
-     * one. Otherwise a node may run version 0.1.0, which sees neither IPv6 subnets nor IPv6-only nodes.
+     * one. Prometheus compares the hashes of agents with different versions, so the function must not change.
      */
     public static long of(Advertisement self, PeerView view, Set<NodeName> silent) {
         return of(self, view, silent, List.of());

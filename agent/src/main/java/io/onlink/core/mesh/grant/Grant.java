@@ -21,7 +21,7 @@ public record Grant(String node, List<Ipv4> nodeIps, List<Prefix> subnets, Optio
     /** The largest number of node IPs in a grant. */
     public static final int MAX_NODE_IPS = 8;
 
-    /** A node key's fingerprint is encoded as this many fake node IPs, so that agents without node keys accept it. */
+    /** A node key's fingerprint is encoded as this many fake node IPs; see {@link GrantCodec}. */
     static final int KEY_ENTRIES = 5;
 
     /** The largest number of node IPs in a grant that names a node key. */

@@ -19,19 +19,19 @@ import java.util.Optional;
  * length and text of the name; count and addresses of node IPs; count and prefixes (address, length) of subnets. Each
  * count and length is one octet. Equal grants have equal bytes.
  *
- * <p>IPv6 subnets are in a second part: version 2; count and prefixes. It follows the signature of the first part,
- * which is all that agents of version 0.1.0 get. The second part's signature covers everything before it.
+ * <p>IPv6 subnets are in a second part: version 2; count and prefixes. It follows the signature of the first part.
+ * The second part's signature covers everything before it.
  *
  * <p>A node key is encoded as five more node IPs, 224.x.x.x to 228.x.x.x, each with three bytes of its fingerprint. No
- * host can have these addresses, so agents without node keys accept the grant, and nobody can take the key out of it.
+ * host can have these addresses, and the signature covers them, so nobody can take the key out of the grant.
  *
- * <p>Agents without IPv6 refuse an empty list, so a grant without IPv4 subnets has 0.0.0.0/32 in its first part.
+ * <p>The list of subnets is never empty, so a grant without IPv4 subnets has 0.0.0.0/32 in its first part.
  */
 public final class GrantCodec {
     private static final int VERSION = 1;
     private static final int IPV6_VERSION = 2;
 
-    /** An unusable subnet that stands for "no IPv4 subnets" in a grant, as version 0.1.0 refuses an empty list. */
+    /** An unusable subnet that stands for "no IPv4 subnets" in a grant's first part. */
     private static final List<Prefix> NO_IPV4 = List.of(new Prefix(Ipv4.ANY, 32));
 
     private static final int FIRST_KEY_OCTET = 224;

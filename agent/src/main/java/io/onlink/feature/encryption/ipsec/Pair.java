@@ -406,7 +406,8 @@ final class Pair {
             case PEER_OFF -> "it has encrypt off, or its agent or kernel cannot encrypt";
             case REFUSED ->
                 settings.required()
-                        ? "it has encrypt off, or its agent or kernel cannot encrypt, so there is no traffic; upgrade it and set encrypt there"
+                        ? "it has encrypt off, or its agent or kernel cannot encrypt, so there is no traffic;"
+                                + " set encrypt there"
                         : PairStatus.REQUIRED_THERE.detail();
             case OFF -> PairStatus.OFF_HERE.detail();
             case FAILED -> failure;

@@ -3,16 +3,11 @@ package io.onlink.feature.encryption.xfrm;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.LibC;
-import io.onlink.linux.netlink.MessageWriter;
-import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -33,35 +28,28 @@ public final class Segmentation implements AutoCloseable {
     private static final int MAX_FEATURES = 256;
     /** {@code sizeof(struct ifreq)}. */
     private static final int IFREQ_BYTES = 40;
-    /** GSO_MAX_SEGS, the kernel's default. */
-    private static final int UNLIMITED = 65_535;
-
-    private static final int IFINFOMSG_BYTES = 16;
     /** The kinds of large packet that a tunnel link takes whole. */
     private static final Pattern OFFLOADS = Pattern.compile("tx-(tcp.*|udp|sctp)-segmentation|tx-gso-list");
 
-    private final NetlinkConnection connection;
     private final int socket;
     private final LibC.Block request = new LibC.Block(IFREQ_BYTES);
     private final LibC.Block data = new LibC.Block(3 * Integer.BYTES + MAX_FEATURES * ETH_GSTRING_LEN);
     /** The bits of {@link #OFFLOADS} in blocks of 32. Empty until they are needed. */
     private int[] mask = {};
-    /** The links whose {@code gso_max_segs} is known to be the default. */
-    private final Set<String> unlimited = new HashSet<>();
 
-    private Segmentation(NetlinkConnection connection, int socket) {
-        this.connection = connection;
+    private Segmentation(int socket) {
+
         this.socket = socket;
     }
 
     public static Segmentation open() throws KernelException {
-        NetlinkConnection connection = NetlinkConnection.open();
+
         int socket = LibC.socket(Uapi.AF_INET, Uapi.SOCK_DGRAM | Uapi.SOCK_CLOEXEC, 0);
         if (socket < 0) {
-            connection.close();
+
             throw NetlinkSocket.exception("open a socket", socket);
         }
-        return new Segmentation(connection, socket);
+        return new Segmentation(socket);
     }
 
     /** Switches the offload. Links that do not exist are skipped. */
@@ -69,7 +57,6 @@ public final class Segmentation implements AutoCloseable {
         if (mask.length == 0) {
             mask = readMask();
         }
-        unlimited.retainAll(new HashSet<>(links));
         for (String link : links) {
             data.buffer.putInt(Integer.BYTES, mask.length);
             for (int i = 0; i < mask.length; i++) {
@@ -78,9 +65,6 @@ public final class Segmentation implements AutoCloseable {
                         .putInt(Long.BYTES * (i + 1) + Integer.BYTES, on ? mask[i] : 0);
             }
             ethtool(link, ETHTOOL_SFEATURES);
-            if (!unlimited.contains(link)) {
-                removeLimit(link);
-            }
         }
     }
 
@@ -118,21 +102,9 @@ public final class Segmentation implements AutoCloseable {
         }
     }
 
-    /** Agents of version 0.2.0 set {@code gso_max_segs 1} instead, which does not apply to packets of virtual machines. */
-    private void removeLimit(String link) throws KernelException {
-        MessageWriter out = connection.request().start(Uapi.RTM_NEWLINK, 0);
-        Structs.zeros(out, IFINFOMSG_BYTES);
-        out.text(Uapi.IFLA_IFNAME, link).u32(XfrmUapi.IFLA_GSO_MAX_SEGS, UNLIMITED);
-        NetlinkError error = connection.execute(answer -> null).get(0);
-        if (error != null && error.errno() != Errno.ENODEV) {
-            throw error.toException("set gso_max_segs of " + link);
-        }
-        unlimited.add(link);
-    }
-
     @Override
     public void close() {
-        connection.close();
+
         LibC.close(socket);
     }
 }

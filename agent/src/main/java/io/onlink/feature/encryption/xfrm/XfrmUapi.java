@@ -4,7 +4,6 @@ package io.onlink.feature.encryption.xfrm;
 final class XfrmUapi {
     static final int NETLINK_XFRM = 6;
     static final int IPPROTO_ESP = 50;
-    static final int IFLA_GSO_MAX_SEGS = 40;
     static final int XFRM_MSG_NEWSA = 16;
     static final int XFRM_MSG_DELSA = 17;
     static final int XFRM_MSG_GETSA = 18;

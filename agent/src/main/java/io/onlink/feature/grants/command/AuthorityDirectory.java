@@ -43,7 +43,7 @@ public record AuthorityDirectory(Path path) {
     private static final String LIST = "grants";
     private static final String FORMAT = "# onlink grants 1";
 
-    /** The file of the revoked and outdated grants. It is separate so that 0.6.0 can still use the directory. */
+    /** The file of the revoked and outdated grants. */
     private static final String ENDED = "ended";
 
     private static final String ENDED_FORMAT = "# onlink ended 1";

@@ -14,7 +14,6 @@ import io.onlink.feature.subnet.SubnetPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -81,25 +80,6 @@ final class FreeSpace {
                 throw new IllegalArgumentException(subnet + " is taken by " + other.name() + "; choose another subnet"
                         + (mesh.isLive(other.name()) ? "" : removal));
             }
-        }
-    }
-
-    /**
-     * Works like {@link #checkSubnet}, but several hosts may share a range that has room for more than one subnet.
-     *
-     * @return a warning if the range overlaps that of another holder
-     */
-    Optional<String> checkRange(Prefix range) {
-        try {
-            checkSubnet(range);
-            return Optional.empty();
-        } catch (IllegalArgumentException taken) {
-            boolean inUse = mesh.members().stream()
-                    .anyMatch(own.negate().and(one -> range.isWithin(Set.copyOf(one.prefixes()))));
-            if (inUse || (isInOverlay(range) && range.length() >= subnetLength(range.family()))) {
-                throw taken;
-            }
-            return Optional.of(String.valueOf(taken.getMessage()).replaceFirst("taken by (\\S+);.*", "shared with $1"));
         }
     }
 

@@ -97,20 +97,6 @@ public record GrantRequest(Invocation call, AgentClient agent, AuthorityDirector
         return host;
     }
 
-    /** Issues the grant for {@code onlink invite --authority DIR --node-name NAME}, for this new node key. */
-    public Issued issueAnywhere(Granting.Wish wish, NodeKeyPair key) throws ConfigException, ExitException {
-        try (GrantSession session = GrantSession.open(authority, agent, err())) {
-            NameCheck.check(wish.name(), session.granting().names(), session.config(), agent);
-            Holder host = session.granting().inviteAnywhere(wish, key.key());
-            warnOfEarlierGrants(session.granting(), host);
-            if (!host.narrow(session.config()).equals(host)) {
-                err().println("onlink: warning: this grant covers the subnets of all hosts; to avoid that, run:"
-                        + " onlink invite NAME ADDRESS");
-            }
-            return sign(session, host, key);
-        }
-    }
-
     private void warnOfEarlierGrants(Granting granting, Holder host) {
         if (granting.hasOtherKeys(host)) {
             err().println("onlink: warning: the earlier grants of " + host.name()

@@ -358,7 +358,7 @@ public final class Granting {
         if (wish.subnets.isEmpty()) {
             space.addMissingFamilies(prefixes, 0);
         }
-        // Skip the check for a subnet that a member was granted before. A list of 0.6.0 or from a backup can have one
+        // Skip the check for a subnet that a member was granted before. A stored list can have one
         // subnet under two names, and the member must still be able to renew.
         boolean isMember = mesh.members().stream().anyMatch(own);
         Set<Prefix> granted = Stream.concat(list.valid.stream(), revocations.stream())
@@ -396,24 +396,6 @@ public final class Granting {
             addresses.add(Placeholder.of(key));
         }
         return addresses;
-    }
-
-    /**
-     * Returns and lists a grant for {@code invite --authority DIR --node-name NAME}, without checking the addresses.
-     * Earlier grants of the name stay valid. Without a given subnet, the grant covers the whole overlay.
-     */
-    Holder inviteAnywhere(Wish wish, NodeKey key) {
-        if (wish.subnets.isEmpty() && !mesh.config().isSet(Setting.OVERLAY_CIDR)) {
-            throw new IllegalArgumentException("this mesh has no overlay-cidr to choose from; add --subnet PREFIX");
-        }
-        revokeAliases(wish.name);
-        FreeSpace space = new FreeSpace(mesh, list, named(wish.name));
-        wish.subnets.forEach(subnet -> space.checkRange(subnet).ifPresent(warnings::add));
-        List<Prefix> prefixes = new ArrayList<>(wish.lans);
-        prefixes.addAll(wish.subnets.isEmpty() ? mesh.config().overlay() : wish.subnets);
-        Holder grant = new Holder(wish.name, Optional.of(key), wish.addresses, prefixes);
-        list.add(grant);
-        return grant;
     }
 
     /** Returns the granted subnets that the host needs as a setting, or none if it would choose them by itself. */

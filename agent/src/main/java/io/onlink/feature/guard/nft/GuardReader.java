@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads the peers and the counters of the guard from one of its tables. */
 final class GuardReader {
     /**
-     * A peer's rule in the form of {@link NftRule#canonical}. Releases before 0.6.0 write a range in place of a mask. nft
-     * reloads a range as two comparisons or as one expression, depending on its version.
+     * A peer's rule in the form of {@link NftRule#canonical}. A prefix of length 0 has a range in place of a mask.
+     * nft reloads a range as two comparisons or as one expression, depending on its version.
      */
     private static final Pattern PEER_RULE =
             Pattern.compile(Pattern.quote(new NftRule("", NftLayout.LOAD_INNER_SOURCE).canonical())

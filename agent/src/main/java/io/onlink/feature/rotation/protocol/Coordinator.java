@@ -252,8 +252,7 @@ public final class Coordinator {
         out.say("Removed " + name + " on " + (others.size() + 1 - missed.size()) + " of " + (others.size() + 1)
                 + " hosts.");
         if (!missed.isEmpty()) {
-            out.say("These may keep their routes to it. A host is told when it returns, or after its upgrade:\n"
-                    + Planning.list(missed));
+            out.say("These may keep their routes to it. A host is told when it returns:\n" + Planning.list(missed));
         }
     }
 

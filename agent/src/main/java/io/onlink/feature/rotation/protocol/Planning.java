@@ -119,7 +119,7 @@ final class Planning {
 
     private void refuse(List<HostEntry> recipients) {
         String text = "the key was not changed, because these hosts cannot get a new one:\n" + list(obstacles)
-                + "Start, upgrade or set up those hosts. --force leaves them behind.";
+                + "Start or set up those hosts. --force leaves them behind.";
         List<NodeName> gone = obstacles.keySet().stream()
                 .filter(name -> !name.equals(parts.self().name()))
                 .filter(name -> parts.hosts().find(name).map(HostEntry::isGone).orElse(true))

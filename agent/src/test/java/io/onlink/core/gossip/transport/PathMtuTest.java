@@ -55,7 +55,7 @@ class PathMtuTest {
         Ipv4 ip = Ipv4.parse("10.9." + network + ".2");
         List<Prefix> subnets = List.of(Prefix.parse("10.42." + network + ".0/24"));
         Advertisement self =
-                Advertisements.of(new NodeName("n" + network), 100 + network, 1, ip, PORT, subnets, network, "0.1.0");
+                Advertisements.of(new NodeName("n" + network), 100 + network, 1, ip, PORT, subnets, network, "0.9.0");
         GossipSettings settings =
                 new GossipSettings(ip, PORT, List.of(), self, Node.KEYRING, List.of(), Optional.empty());
         Transport transport = new Transport(settings, new GossipStats(), inbox);

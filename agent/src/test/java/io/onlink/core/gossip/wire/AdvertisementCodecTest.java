@@ -41,7 +41,7 @@ class AdvertisementCodecTest {
             5114,
             List.of(Prefix.parse("10.42.1.0/24"), Prefix.parse("192.168.0.0/16"), Prefix.parse("fd42:1::/64")),
             3,
-            "0.1.0");
+            "0.9.0");
 
     private static final Reservations RESERVATIONS = new Reservations(
             Optional.empty(),
@@ -102,7 +102,7 @@ class AdvertisementCodecTest {
     }
 
     @Test
-    void olderFieldsHaveOnlyIpv4() throws Exception {
+    void ipv6SubnetsHaveFieldsOfTheirOwn() throws Exception {
         var message = io.onlink.proto.v1.Advertisement.parseFrom(
                 AdvertisementCodec.encode(Claims.one("b 172.16.0.2 10.42.2.0/24 fd42:2::/64")));
         assertThat(message.toBuilder().clearIpv6Subnets().build().toByteArray())
@@ -132,7 +132,7 @@ class AdvertisementCodecTest {
     void carriesGrantsUpToTheMaximumLength() {
         Advertisement granted = new Advertisement(
                 EXAMPLE.name(),
-                new Run(1, 1, 5114, "0.1.0", Optional.empty()),
+                new Run(1, 1, 5114, "0.9.0", Optional.empty()),
                 new Claim(
                         EXAMPLE.nodeIp(),
                         EXAMPLE.subnets(),
@@ -188,7 +188,7 @@ class AdvertisementCodecTest {
                 .setName("a")
                 .setBootId(1)
                 .setGossipPort(5114)
-                .setVersion("0.1.0");
+                .setVersion("0.9.0");
     }
 
     private static io.onlink.proto.v1.Prefix prefix(String base, int length) {

@@ -34,7 +34,6 @@ class InstanceCodecTest {
         assertThat(AdvertisementCodec.decode(bytes)).isEqualTo(offering);
     }
 
-    /** Agents up to 0.6.0 answer with every instance of field 27, and skip field 28. */
     @Test
     void withheldInstancesHaveAFieldOfTheirOwn() {
         Advertisement offering = HOST.attached(Attachment.NONE.offering(List.of(

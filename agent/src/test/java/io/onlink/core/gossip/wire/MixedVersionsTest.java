@@ -9,7 +9,7 @@ import io.onlink.core.mesh.Claims;
 import java.io.ByteArrayOutputStream;
 import org.junit.jupiter.api.Test;
 
-/** Meshes are upgraded host by host, so an agent must read advertisements of older and newer versions. */
+/** Meshes are upgraded host by host, so an agent must read advertisements of later versions, and stored ones. */
 class MixedVersionsTest {
     private static final Advertisement CURRENT = Claims.one("b 172.16.165.244 10.42.2.0/24 @7");
 

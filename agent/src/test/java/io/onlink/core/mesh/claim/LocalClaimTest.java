@@ -194,9 +194,6 @@ class LocalClaimTest {
         claim.others(new MembershipSnapshot(List.of(late), Set.of(), List.of(), true), List.of());
         claim.reconsider(List.of(), true);
         assertThat(claim.now().subnets()).isEqualTo(SELF.subnets());
-        assertThat(claim.now().generation())
-                .as("agents of 0.1.0 follow the highest")
-                .isEqualTo(51);
     }
 
     /** A network fault has ended, and both halves had a host of this name. */

@@ -189,7 +189,6 @@ class XfrmTest {
     @Test
     void segmentationOffloadIsSwitchedOffAndOn() throws Exception {
         inside(() -> {
-            run("ip link set " + TUNNEL + " gso_max_segs 1");
             try (Segmentation segmentation = Segmentation.open()) {
                 segmentation.offload(List.of("missing0", TUNNEL), false);
                 assertThat(run("ethtool -k " + TUNNEL))
@@ -198,7 +197,6 @@ class XfrmTest {
                                 "tx-udp-segmentation: off",
                                 "tx-gso-list: off",
                                 "generic-segmentation-offload: on");
-                assertThat(run("ip -d link show " + TUNNEL)).contains("gso_max_segs 65535");
                 segmentation.offload(List.of(TUNNEL), true);
                 assertThat(run("ethtool -k " + TUNNEL))
                         .contains("tcp-segmentation-offload: on", "tx-udp-segmentation: on");

@@ -246,8 +246,6 @@ class GrantingTest {
     void grantForTheWholeOverlayHoldsNoSubnet() throws ConfigException {
         listed.clear();
         listed.add(Holder.parse("a - 192.0.2.1 10.50.0.0/16"));
-        assertThat(rules().inviteAnywhere(wish("x", "192.0.2.9"), NEW).prefixes())
-                .hasToString("[10.50.0.0/16, fd42::/48]");
         assertThat(rules().invite(wish("y", "192.0.2.8"), NEW).prefixes()).contains(Prefix.parse("10.50.101.0/24"));
     }
 

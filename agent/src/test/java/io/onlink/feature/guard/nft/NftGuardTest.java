@@ -155,12 +155,11 @@ class NftGuardTest {
         });
     }
 
-    /** Rewriting the whole nftables table during an upgrade would lose packets and reset its drop counters. */
-    @ParameterizedTest
-    @ValueSource(strings = {"/guard/onlink-99ede2ba.nft", "/guard/onlink-71243628.nft"})
-    void tableOfAnEarlierReleaseIsUpgradedInPlace(String table) throws Exception {
+    /** Rewriting the whole nftables table would lose packets and reset its drop counters. */
+    @Test
+    void savedTableWithOtherRulesIsUpdatedInPlace() throws Exception {
         inside(guard -> {
-            try (var in = Objects.requireNonNull(getClass().getResourceAsStream(table))) {
+            try (var in = Objects.requireNonNull(getClass().getResourceAsStream("/guard/onlink-99ede2ba.nft"))) {
                 String saved = new String(in.readAllBytes(), StandardCharsets.UTF_8);
                 Namespace.feed("nft -f -", saved.replaceFirst("packets 0", "packets 7"));
             }

@@ -3,22 +3,25 @@ package io.onlink.feature.rotation.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.key.Purpose;
+import io.onlink.core.gossip.wire.AdvertisementCodec;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.member.Forgetting;
+import io.onlink.core.mesh.member.HostEntry;
+import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.mesh.member.Removal;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
-import io.onlink.released.Recorded;
-import io.onlink.released.Recorded040;
+import io.onlink.released.Recorded080;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Frame types 11 and 12 of 0.3.0, and the order FORGET of 0.4.0. Protobuf keeps unknown fields, so equal bytes alone would prove little. */
+/** Frame types 11 and 12 of 0.8.0. Protobuf keeps unknown fields, so equal bytes alone would prove little. */
 class ReleasedOrdersTest {
     @Test
     void stepsKeepTheirNumbers() throws IOException {
-        for (String step : List.of("ask", "promise", "install", "use", "retire", "remove")) {
+        for (String step : List.of("ask", "promise", "install", "use", "retire", "remove", "forget")) {
             assertThat(order(step).getStep().name()).isEqualToIgnoringCase(step);
         }
     }
@@ -26,22 +29,22 @@ class ReleasedOrdersTest {
     @Test
     void rotationIsUnderstood() throws IOException {
         Order order = order("install");
-        Ballot ballot = new Ballot(1, Recorded.nodeKey().key(), "a872632d");
+        Ballot ballot = new Ballot(1, Recorded080.nodeKey().key(), "c2343f16");
         assertThat(order.getSender()).isEqualTo("h1");
         assertThat(order.getId()).isNotZero();
         assertThat(Ballot.parse(order.getBallot())).contains(ballot);
-        assertThat(Recorded.authority().approves(ballot.toString(), order.getApproval()))
+        assertThat(Recorded080.authority().approves(ballot.toString(), order.getApproval()))
                 .isTrue();
         assertThat(order.getKeyHash()).hasSize(32);
-        assertThat(OrderCodec.fingerprints(order.getInUse())).containsExactly("a872632d");
-        assertThat(order.getRecipients()).isEqualTo(OrderCodec.hash(OrderCodec.names("h1\nh2\nh3\nh4")));
+        assertThat(OrderCodec.fingerprints(order.getInUse())).containsExactly("c2343f16");
+        assertThat(order.getRecipients()).isEqualTo(OrderCodec.hash(OrderCodec.names("h1\nh2\nh3")));
         assertThat(signed("order-install").getSealedKey()).isNotEmpty();
     }
 
     @Test
     void removalIsUnderstood() throws IOException {
         assertThat(Removal.parse(order("remove").getRemovals()).node().name().text())
-                .isEqualTo("h5");
+                .isEqualTo("h4");
     }
 
     @Test
@@ -49,29 +52,26 @@ class ReleasedOrdersTest {
         Signed signed = signed("receipt");
         Receipt receipt = OrderCodec.parse(Receipt.parser(), signed.getBody().toByteArray())
                 .orElseThrow();
-        assertThat(receipt.getSender()).isEqualTo("h1");
+        assertThat(receipt.getSender()).isEqualTo("h2");
         assertThat(receipt.getOrder()).hasSize(32);
         assertThat(receipt.getNumber()).isEqualTo(1);
-        assertThat(OrderCodec.fingerprints(receipt.getKeys())).containsExactly("28b36092");
+        assertThat(OrderCodec.fingerprints(receipt.getKeys())).containsExactly("c2343f16");
         assertThat(receipt.getAcceptsKeys()).isTrue();
         assertThat(receipt.getBox()).hasSize(32);
-        assertThat(OrderCodec.sign(receipt, Purpose.RECEIPT, Recorded.nodeKey()))
-                .isEqualTo(signed);
+        Advertisement h2 = AdvertisementCodec.decode(Recorded080.advertisement("dns"));
+        assertThat(OrderCodec.isFrom(
+                        new HostEntry(KnownNode.of(h2, 0), HostEntry.State.ALIVE, h2.boot()), signed, Purpose.RECEIPT))
+                .isTrue();
     }
 
     @Test
     void forgettingIsUnderstood() throws IOException {
-        Signed signed = OrderCodec.parse(Signed.parser(), Recorded040.payload("order-forget"))
-                .orElseThrow();
-        Order order =
-                OrderCodec.parse(Order.parser(), signed.getBody().toByteArray()).orElseThrow();
-        assertThat(order.getStep()).isEqualTo(Order.Step.FORGET);
+        Order order = order("forget");
         Forgetting run = Forgetting.parse(order.getForgettings());
-        assertThat(run.number() + " " + run.names()).isEqualTo("1 [h4]");
-        assertThat(Recorded040.authority().approves(run.statement(), run.approval()))
+        assertThat(run.number() + " " + run.names()).isEqualTo("1 [h3]");
+        assertThat(Recorded080.authority().approves(run.statement(), run.approval()))
                 .isTrue();
         assertThat(OrderCodec.lines(List.of(run))).isEqualTo(order.getForgettings());
-        assertThat(OrderCodec.sign(order, Purpose.ORDER, Recorded040.nodeKey())).isEqualTo(signed);
     }
 
     /** Also checks that this version signs it alike. */
@@ -79,12 +79,12 @@ class ReleasedOrdersTest {
         Signed signed = signed("order-" + step);
         Order order =
                 OrderCodec.parse(Order.parser(), signed.getBody().toByteArray()).orElseThrow();
-        assertThat(OrderCodec.sign(order, Purpose.ORDER, Recorded.nodeKey()))
+        assertThat(OrderCodec.sign(order, Purpose.ORDER, Recorded080.nodeKey()))
                 .isEqualTo(signed.toBuilder().clearSealedKey().build());
         return order;
     }
 
     private static Signed signed(String name) throws IOException {
-        return OrderCodec.parse(Signed.parser(), Recorded.payload(name)).orElseThrow();
+        return OrderCodec.parse(Signed.parser(), Recorded080.payload(name)).orElseThrow();
     }
 }

@@ -27,10 +27,7 @@ record JoinToken(TokenSummary summary, String arguments, boolean passesId, Optio
     /** This word begins the comment of each key that Onlink writes. Its number is the version of the format. */
     static final String MARK = "onlink-token-1";
 
-    /**
-     * The forced command passes the token's ID in this environment variable. An older release would refuse a flag or a
-     * variable that begins with {@code ONLINK_}, so the token would not survive a downgrade.
-     */
+    /** The forced command passes the token's ID in this environment variable. Stored tokens name it. */
     static final String VARIABLE = "JOIN_TOKEN_ID";
 
     private static final String REVOKED = "# " + MARK + " revoked ";

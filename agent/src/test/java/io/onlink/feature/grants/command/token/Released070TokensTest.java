@@ -76,6 +76,6 @@ class Released070TokensTest {
     }
 
     private static UserData userData(String file) throws IOException, ExitException {
-        return UserData.parse(Files.readString(Recorded070.WIRE.resolve(file)));
+        return UserData.parse(Files.readString(Recorded070.STATE.resolve(file)));
     }
 }
