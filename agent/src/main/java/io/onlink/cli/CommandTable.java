@@ -10,6 +10,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.cli.admin.ForgetCommand;
 import io.onlink.cli.admin.HostCommands;
 import io.onlink.cli.admin.InviteCommand;
 import io.onlink.cli.admin.MonitoringCommand;
@@ -246,6 +247,19 @@ final class CommandTable {
                         Also disables the service, cleans up, and takes back what Onlink has added to firewall and container runtimes. \
                         Refuses while containers need the network or the name server.
                         $ onlink reset"""),
+                new Command(
+                        "forget",
+                        Command.TAKE_OUT,
+                        with(PLACE, ForgetCommand.HOSTS, Options.YES, Options.APPROVER),
+                        ForgetCommand::run,
+                        """
+                        Forget hosts that are gone for good.
+                        Without a name, lists all hosts that have lost their routes without leaving. When you confirm, \
+                        they raise no alert and do not stop 'onlink key rotate'. They keep the mesh key and can \
+                        return; for a stolen host, use 'onlink remove'.
+                        A host that still runs keeps its routes and its alert until you run 'onlink reset' there.
+                        $ onlink forget b c
+                        $ onlink forget"""),
                 new Command("leave", Command.TAKE_OUT, PLACE, AgentCommands::leave, """
                         Leave the mesh: notify all peers, remove this host's Onlink routes and stop the agent.
                         $ onlink leave"""),

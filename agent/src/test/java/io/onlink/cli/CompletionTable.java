@@ -4,6 +4,7 @@ import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
+import io.onlink.cli.admin.ForgetCommand;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
@@ -48,7 +49,7 @@ final class CompletionTable {
                         option.name().isEmpty() ? name : option.name(),
                         HOSTS.contains(option)
                                 ? "_onlink_hosts"
-                                : option.equals(RotationCommands.GONE) ? "_onlink_gone" : print(values(option)));
+                                : option.equals(ForgetCommand.HOSTS) ? "_onlink_gone" : print(values(option)));
             }
         }
     }

@@ -248,6 +248,9 @@ final class FakeAgent implements AutoCloseable {
             case "plan" -> {
                 return JobLines.STATEMENT + "rotate 1";
             }
+            case "gone" -> {
+                return JobLines.OUTPUT + "name them: " + JobLines.advise("onlink forget b");
+            }
             case "rotate" -> rotate();
             default -> throw new IllegalArgumentException(request);
         }

@@ -579,6 +579,13 @@ class GrantLifeTest {
         assertThat(run("invite c " + address(1) + " --authority " + mesh.authority)
                         .err())
                 .contains("run 'onlink forget b --authority " + mesh.authority + "'\n");
+        assertThat(run("invite c " + address(2) + " --subnet "
+                                + mesh.members.get("b").subnet() + " --authority " + mesh.authority)
+                        .err())
+                .contains("run: onlink remove b --keep-key --authority " + mesh.authority + "\n");
+        assertThat(run("forget --authority " + mesh.authority).out())
+                .isEqualTo("name them: 'onlink forget b --authority " + mesh.authority + "'\n");
+        assertThat(run("forget").out()).isEqualTo("name them: 'onlink forget b'\n");
     }
 
     @ParameterizedTest

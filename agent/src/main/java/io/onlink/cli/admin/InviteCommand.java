@@ -23,7 +23,6 @@ import io.onlink.feature.grants.command.GrantRequest;
 import io.onlink.feature.grants.command.Granting;
 import io.onlink.feature.grants.command.NameCheck;
 import io.onlink.feature.grants.command.token.TokenGate;
-import io.onlink.feature.rotation.command.KeyCommands;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -46,7 +45,7 @@ public final class InviteCommand {
         try {
             return invite(call);
         } catch (IllegalArgumentException e) {
-            throw ExitException.config(KeyCommands.withAuthority(call, String.valueOf(e.getMessage())));
+            throw ExitException.config(String.valueOf(e.getMessage()));
         }
     }
 

@@ -10,6 +10,7 @@ import io.onlink.command.system.HostSettings;
 import io.onlink.command.system.SettingsLock;
 import io.onlink.core.mesh.grant.Grant;
 import io.onlink.core.mesh.grant.GrantToken;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.grants.Authority;
 import io.onlink.feature.grants.AuthorityKey;
 import java.io.IOException;
@@ -35,8 +36,11 @@ import java.util.stream.Collectors;
  * The directory of an authority: its key pair, and the list of what it has granted. Grants never expire, so only that
  * list knows which names and subnets are taken by hosts that are off or have not joined yet. A copy of the directory
  * lets any member invite.
+ *
+ * @param option what an advised command needs to find this directory: a space and the user's {@code --authority}, or
+ *     nothing if the user has not named it
  */
-public record AuthorityDirectory(Path path) {
+public record AuthorityDirectory(Path path, String option) {
     public static final String PRIVATE_KEY = "authority.key";
     public static final String PUBLIC_KEY = "authority.pub";
 
@@ -50,6 +54,10 @@ public record AuthorityDirectory(Path path) {
     private static final int MAX_KEY_BYTES = 8192;
     private static final int MAX_LIST_BYTES = 16 << 20;
 
+    public AuthorityDirectory(Path path) {
+        this(path, "");
+    }
+
     /** Returns the default directory, which is {@code authority} beside the settings file. */
     public static AuthorityDirectory usual(Invocation call) throws ExitException {
         return new AuthorityDirectory(new HostSettings(call).file().resolveSibling("authority"));
@@ -62,7 +70,7 @@ public record AuthorityDirectory(Path path) {
     public static Optional<AuthorityDirectory> find(Invocation call, Option option) throws ExitException {
         String given = call.value(option, "");
         if (!given.isEmpty()) {
-            return Optional.of(new AuthorityDirectory(Path.of(given)));
+            return Optional.of(new AuthorityDirectory(Path.of(given), " --authority " + Problem.word(given)));
         }
         AuthorityDirectory usual = usual(call);
         Path trusted = usual.path.resolveSibling(PUBLIC_KEY);

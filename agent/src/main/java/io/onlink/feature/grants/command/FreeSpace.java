@@ -25,13 +25,15 @@ import java.util.stream.Stream;
 final class FreeSpace {
     private final MeshFacts mesh;
     private final Config config;
+    private final String authorityOption;
     private final Predicate<Holder> own;
 
     /** All members and valid grants, except those of the host or group that is to get the grant. */
     private final List<Holder> others;
 
     /** Creates the checks for one host or group. {@code own} tests whether a member or a grant belongs to it. */
-    FreeSpace(MeshFacts mesh, GrantList list, Predicate<Holder> own) {
+    FreeSpace(MeshFacts mesh, GrantList list, String authorityOption, Predicate<Holder> own) {
+        this.authorityOption = authorityOption;
         this.mesh = mesh;
         this.config = mesh.config();
         this.own = own;
@@ -51,7 +53,8 @@ final class FreeSpace {
                             ? "the member " + member.name() + " has the address " + address + "; check the address"
                             : member.name() + " is gone, and is expected back at " + address
                                     + "; if it is gone for good, run 'onlink forget " + member.name()
-                                    + "' on the authority's host");
+                                    + authorityOption
+                                    + (authorityOption.isEmpty() ? "' on the authority's host" : "'"));
         }
         boolean ownsOverlay = config.isSet(Setting.OVERLAY_CIDR) && config.overlayUnreachable();
         boolean inMesh = ownsOverlay
@@ -75,8 +78,9 @@ final class FreeSpace {
     void checkSubnet(Prefix subnet) {
         for (Holder other : others) {
             if (other.overlaps(List.of(subnet)) || other.addresses().stream().anyMatch(subnet::contains)) {
-                String removal = ", or, if that holder is gone for good, first run: onlink remove "
-                        + Problem.word(other.name()) + (other.name().contains("*") ? "" : " --keep-key");
+                String removal =
+                        ", or, if that holder is gone for good, first run: onlink remove " + Problem.word(other.name())
+                                + (other.name().contains("*") ? "" : " --keep-key") + authorityOption;
                 throw new IllegalArgumentException(subnet + " is taken by " + other.name() + "; choose another subnet"
                         + (mesh.isLive(other.name()) ? "" : removal));
             }
@@ -147,6 +151,6 @@ final class FreeSpace {
             }
         }
         throw new IllegalArgumentException(ranges + " has no free subnet; enlarge overlay-cidr, or free the subnets of"
-                + " retired hosts and unused invitations with 'onlink key rotate'");
+                + " retired hosts and unused invitations with 'onlink key rotate" + authorityOption + "'");
     }
 }

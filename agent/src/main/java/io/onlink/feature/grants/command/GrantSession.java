@@ -48,7 +48,7 @@ public final class GrantSession implements AutoCloseable {
         this.err = err;
         this.list = authority.read();
         this.mesh = readMesh(config);
-        this.granting = new Granting(mesh, list);
+        this.granting = new Granting(mesh, list, authority.option());
         authority.verifier().ifPresent(granting::adoptGrantsInUse);
     }
 
@@ -113,7 +113,7 @@ public final class GrantSession implements AutoCloseable {
     public void refresh() throws ExitException {
         mesh = readMesh(mesh.config());
         requireMembers();
-        granting = new Granting(mesh, list);
+        granting = new Granting(mesh, list, authority.option());
     }
 
     /**

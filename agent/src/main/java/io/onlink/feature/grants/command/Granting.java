@@ -60,6 +60,10 @@ public final class Granting {
 
     private final MeshFacts mesh;
     private final GrantList list;
+
+    /** This text follows each command that a refusal advises; see {@link AuthorityDirectory#option}. */
+    private final String authorityOption;
+
     private final List<Holder> revocations = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
@@ -71,7 +75,8 @@ public final class Granting {
     public record Wish(String name, List<Ipv4> addresses, List<Prefix> subnets, List<Prefix> lans) {}
 
     /** Brings the list up to date with the members and the mesh keys. */
-    Granting(MeshFacts mesh, GrantList list) {
+    Granting(MeshFacts mesh, GrantList list, String authorityOption) {
+        this.authorityOption = authorityOption;
         this.mesh = mesh;
         this.list = list;
         List<Holder> members = mesh.members();
@@ -159,7 +164,7 @@ public final class Granting {
 
     /** Returns a new node key whose placeholder no known host has. */
     NodeKeyPair newKey(RandomGenerator random) {
-        FreeSpace space = new FreeSpace(mesh, list, any -> false);
+        FreeSpace space = new FreeSpace(mesh, list, authorityOption, any -> false);
         NodeKeyPair pair;
         do {
             pair = NodeKeyPair.generate(random);
@@ -261,7 +266,8 @@ public final class Granting {
         if (mesh.member(wish.name).isPresent()
                 || list.valid.stream().anyMatch(named(wish.name).and(ofOtherKey))) {
             throw new IllegalArgumentException("the name " + wish.name + " is taken by a host that is not running; if"
-                    + " that host is gone for good, run 'onlink remove " + wish.name + " --keep-key' first");
+                    + " that host is gone for good, run 'onlink remove " + wish.name + " --keep-key" + authorityOption
+                    + "' first");
         }
         // Replace the member if this key was removed under the new name, or if the member is behind shared NAT. There,
         // the old name would keep its routes for as long as the same key answers.
@@ -343,7 +349,7 @@ public final class Granting {
 
     /** Checks a wish, adds missing subnets, and lists the grant. {@code own} matches the host's own entries. */
     private Holder grant(Wish wish, NodeKey key, List<Prefix> kept, Predicate<Holder> own) {
-        FreeSpace space = new FreeSpace(mesh, list, own);
+        FreeSpace space = new FreeSpace(mesh, list, authorityOption, own);
         List<Prefix> prefixes = prefixes(wish, kept, own);
         Holder grant = new Holder(wish.name, Optional.of(key), addresses(wish.addresses, key, space, own), prefixes);
         list.add(grant);
@@ -351,7 +357,7 @@ public final class Granting {
     }
 
     private List<Prefix> prefixes(Wish wish, List<Prefix> kept, Predicate<Holder> own) {
-        FreeSpace space = new FreeSpace(mesh, list, own);
+        FreeSpace space = new FreeSpace(mesh, list, authorityOption, own);
         List<Prefix> prefixes = new ArrayList<>(kept);
         wish.subnets.forEach(space::requireInOverlay);
         prefixes.addAll(wish.subnets);
@@ -400,7 +406,7 @@ public final class Granting {
 
     /** Returns the granted subnets that the host needs as a setting, or none if it would choose them by itself. */
     List<Prefix> subnetsToSet(Holder grant) {
-        FreeSpace space = new FreeSpace(mesh, list, any -> false);
+        FreeSpace space = new FreeSpace(mesh, list, authorityOption, any -> false);
         List<Prefix> subnets =
                 grant.prefixes().stream().filter(this::isInOverlay).toList();
         boolean oneOfEachFamily =
@@ -415,7 +421,8 @@ public final class Granting {
      */
     public Holder pool(String group, List<Prefix> given) {
         List<Holder> hosts = hostsOf(group);
-        FreeSpace space = new FreeSpace(mesh, list, named(group).or(hosts::contains));
+        FreeSpace space =
+                new FreeSpace(mesh, list, authorityOption, named(group).or(hosts::contains));
         given.forEach(space::requireInOverlay);
         List<Prefix> prefixes = new ArrayList<>(given);
         if (given.isEmpty()) {
@@ -443,13 +450,13 @@ public final class Granting {
         Prefix first = pool.prefixes().get(0);
         long used =
                 mesh.live().stream().filter(one -> one.overlaps(List.of(first))).count();
-        int length = new FreeSpace(mesh, list, any -> false).subnetLength(first.family());
+        int length = new FreeSpace(mesh, list, authorityOption, any -> false).subnetLength(first.family());
         return used >= Math.pow(2, length - first.length());
     }
 
     /** Returns a grant with a random name in the group. A token's holder is less trusted, so it chooses nothing. */
     Holder groupHost(Holder pool, Ipv4 address, NodeKey key) {
-        FreeSpace space = new FreeSpace(mesh, list, any -> false);
+        FreeSpace space = new FreeSpace(mesh, list, authorityOption, any -> false);
         List<Ipv4> addresses = addresses(List.of(address), key, space, any -> false);
         Prefix first = pool.prefixes().get(0);
         if (isFull(pool)) {
@@ -592,8 +599,9 @@ public final class Granting {
         int oldest = mesh.removalOf(earlier.get(0).name(), earlier.get(0).key());
         int since = Math.max(earlier.size(), oldest < 0 ? 0 : mesh.removals().size() - oldest);
         if (since + added > MAX_PLANNED_REMOVALS) {
-            throw new IllegalArgumentException("the mesh has had " + since + " removals with the same mesh key, and"
-                    + " agents keep only " + Exclusions.MAX_REMOVALS + "; run 'onlink key rotate' first");
+            throw new IllegalArgumentException(
+                    "the mesh has had " + since + " removals with the same mesh key, and" + " agents keep only "
+                            + Exclusions.MAX_REMOVALS + "; run 'onlink key rotate" + authorityOption + "' first");
         }
     }
 

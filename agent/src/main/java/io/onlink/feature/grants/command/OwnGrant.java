@@ -34,7 +34,7 @@ public record OwnGrant(HostSettings settings, PrintStream out) {
         NodeKeyPair key = NodeKeyPair.generate(new SecureRandom());
         try {
             GrantList list = GrantList.empty();
-            Grant grant = new Granting(MeshFacts.ofNewMesh(config), list)
+            Grant grant = new Granting(MeshFacts.ofNewMesh(config), list, "")
                     .invite(wish(host), key.key())
                     .grant();
             NodeKeyFile.write(config.stateDir(), config.nodeName(), key);

@@ -10,7 +10,7 @@ import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
 import java.util.List;
 
-/** These commands change the mesh key, and take other hosts out of the mesh. */
+/** These commands change the mesh key, and remove other hosts from the mesh. */
 public final class RotationCommands {
     public static final Option FORCE =
             Option.optional("--force", "", "Leave hosts behind that cannot get the new key.");
@@ -18,7 +18,6 @@ public final class RotationCommands {
             Option.optional("--keep-key", "", "Do not change the mesh key: the host is merely gone.");
     public static final Option MEMBER =
             Option.required("", "NAME", "The name of the host. With grants, also a group such as 'web-*'.");
-    public static final Option GONE = Option.optional("", "NAME...", "The hosts. Default: all that are gone.");
 
     private static final List<Command> KEY = List.of(
             new Command("list", "Commands", PAGE, KeyCommands::list, """
@@ -49,20 +48,7 @@ public final class RotationCommands {
                         All hosts drop it at once. You then confirm the hosts that get the new key. Can be repeated.
                         It names the join tokens with which a thief could fetch the new key. Revoke those first.
                         $ onlink remove c
-                        $ onlink remove c --keep-key"""),
-            new Command(
-                    "forget",
-                    Command.TAKE_OUT,
-                    with(PLACE, GONE, Options.YES, Options.APPROVER),
-                    KeyCommands::forget,
-                    """
-                        Forget hosts that are gone for good.
-                        Without a name, lists all hosts that have lost their routes without leaving. When you confirm, \
-                        they raise no alert and do not stop 'onlink key rotate'. They keep the mesh key and can \
-                        return; for a stolen host, use 'onlink remove'.
-                        A host that still runs keeps its routes and its alert until you run 'onlink reset' there.
-                        $ onlink forget b c
-                        $ onlink forget"""));
+                        $ onlink remove c --keep-key"""));
 
     private RotationCommands() {}
 }

@@ -7,6 +7,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.Removal;
+import io.onlink.core.status.JobLines;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
@@ -153,7 +154,7 @@ public final class Coordinator {
                     parts.hosts.all().stream().map(host -> host.name().text()).toList());
             out.fail("this host knows no host '" + name + "'"
                     + (similar.isEmpty() ? "; 'onlink key list' shows all" : similar)
-                    + "\nIf that host has gone with the mesh key, run 'onlink key rotate'.");
+                    + "\nIf that host has gone with the mesh key, run " + JobLines.advise("onlink key rotate") + ".");
         }
         return found;
     }
@@ -210,7 +211,7 @@ public final class Coordinator {
             parts.orders.send(reachable(List.of(target)), host -> order, Planning.PATIENCE, any -> {});
             report(name, others, receipts, out);
             if (then == Then.KEEP) {
-                out.say(name + " still has the mesh key. 'onlink key rotate' changes it.");
+                out.say(name + " still has the mesh key. " + JobLines.advise("onlink key rotate") + " changes it.");
                 out.end();
             } else if (!parts.store.keyring().secret()) {
                 out.say(name + " can join under another name, because this mesh has no key.");

@@ -7,6 +7,7 @@ import io.onlink.core.mesh.member.Forgetting;
 import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.status.JobLines;
 import io.onlink.core.status.Problem;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
@@ -80,7 +81,8 @@ final class Forget {
             out.say("No host is gone.");
         }
         if (names.isEmpty() && !silent.isEmpty()) {
-            out.say("Hosts with a silent agent count only if you name them: '" + Problem.forget(silent) + "'");
+            out.say("Hosts with a silent agent count only if you name them: "
+                    + JobLines.advise(Problem.forget(silent)));
         }
         if (gone.isEmpty()) {
             out.end();
@@ -118,7 +120,9 @@ final class Forget {
                 String similar = Suggestions.suggest(
                         name.text(), gone.stream().map(NodeName::text).toList());
                 out.fail("nothing was forgotten, because no member knows a host '" + name + "'"
-                        + (similar.isEmpty() ? "; 'onlink forget' lists the hosts that are gone" : similar));
+                        + (similar.isEmpty()
+                                ? "; " + JobLines.advise("onlink forget") + " lists the hosts that are gone"
+                                : similar));
                 return false;
             }
             out.say("The mesh does not expect " + name + " back, so there is nothing to forget.");

@@ -3,6 +3,7 @@ package io.onlink.feature.rotation.protocol;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.FormerHost;
 import io.onlink.core.mesh.member.HostEntry;
+import io.onlink.core.status.JobLines;
 import io.onlink.core.status.Problem;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
@@ -124,7 +125,7 @@ final class Planning {
                 .filter(name -> !name.equals(parts.self().name()))
                 .filter(name -> parts.hosts().find(name).map(HostEntry::isGone).orElse(true))
                 .toList();
-        String forget = " If hosts are gone for good, run '" + Problem.forget(gone) + "'.";
+        String forget = " If hosts are gone for good, run " + JobLines.advise(Problem.forget(gone)) + ".";
         if (!gone.isEmpty()) {
             out.failForGoneHosts(text + forget);
         } else {

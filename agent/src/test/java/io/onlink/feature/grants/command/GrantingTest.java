@@ -66,7 +66,8 @@ class GrantingTest {
         Config config = FreshHost.reader().read(flags, Map.of());
         return new Granting(
                 new MeshFacts(config, live, Set.of(), absent, claims, List.of(), List.of("0195eade")),
-                new GrantList(listed, List.of(), List.of()));
+                new GrantList(listed, List.of(), List.of()),
+                "");
     }
 
     /** The kind of request, its name, address and prefix, and the result. */

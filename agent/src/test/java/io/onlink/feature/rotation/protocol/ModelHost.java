@@ -258,7 +258,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
         return jobs.stream()
                 .flatMap(job -> job.from(0).lines().stream())
                 .filter(line -> line.charAt(0) != JobLines.STATEMENT)
-                .map(line -> line.substring(1) + "\n")
+                .map(line -> JobLines.fill(line.substring(1), "") + "\n")
                 .collect(Collectors.joining());
     }
 
