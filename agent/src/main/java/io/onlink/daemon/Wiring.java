@@ -71,6 +71,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wires the agent. One method creates the parts in order, and passes each part the earlier ones that it needs. So a
@@ -94,8 +96,9 @@ final class Wiring {
         Startup loaded = Startup.load(core, Platform.HOST, carryover.foundAddress);
 
         // The choice of a subnet can take long, so these parts run before it. They get the later ones from "joined".
-        AtomicReference<Optional<FeaturePages>> joined = new AtomicReference<>(Optional.empty());
-        ControlApi api = core.api(loaded, status -> FeaturePages.endpoints(config, joined::get, status));
+        AtomicReference<@Nullable FeaturePages> pages = new AtomicReference<>();
+        Supplier<Optional<FeaturePages>> joined = () -> Optional.ofNullable(pages.get());
+        ControlApi api = core.api(loaded, status -> FeaturePages.endpoints(config, joined, status));
         if (config.kubernetes()) {
             Runnable withdraw =
                     () -> joined.get().ifPresent(parts -> parts.workloads().leave(false));
@@ -227,8 +230,7 @@ final class Wiring {
                 roster,
                 () -> tokens.addTo(MeshWide.of(config, startup.keys().keyring(), authority)),
                 driver.delivery()::send));
-        joined.set(Optional.of(
-                new FeaturePages(services, encryption, paths, workloads, rotations, hostNames, nameService)));
+        pages.set(new FeaturePages(services, encryption, paths, workloads, rotations, hostNames, nameService));
         api.joined(new ControlApi.Member(
                 roster, meshApi, checks::forwards, workloads::page, () -> traffic(guard, fastPath)));
 
