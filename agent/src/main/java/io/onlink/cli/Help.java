@@ -1,7 +1,7 @@
 package io.onlink.cli;
 
+import io.onlink.base.build.Version;
 import io.onlink.base.config.Setting;
-import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Option;

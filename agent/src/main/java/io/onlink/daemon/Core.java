@@ -1,7 +1,7 @@
 package io.onlink.daemon;
 
+import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.inet.Prefix;

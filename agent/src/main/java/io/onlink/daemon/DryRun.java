@@ -1,7 +1,7 @@
 package io.onlink.daemon;
 
+import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Version;
 import io.onlink.control.ControlApi;
 import io.onlink.control.MeshApi;
 import io.onlink.control.MeshWide;

@@ -2,11 +2,11 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.build.Version;
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
-import io.onlink.base.config.Version;
 import io.onlink.cli.setup.OneAnswer;
 import io.onlink.command.call.Command;
 import io.onlink.command.call.Options;

@@ -2,9 +2,9 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
-import io.onlink.base.config.Version;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.command.client.ControlClient;

@@ -2,9 +2,9 @@ package io.onlink.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
-import io.onlink.base.config.Version;
 import io.onlink.base.http.Response;
 import io.onlink.core.loop.EventQueue;
 import java.util.List;

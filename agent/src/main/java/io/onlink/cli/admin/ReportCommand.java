@@ -1,8 +1,8 @@
 package io.onlink.cli.admin;
 
+import io.onlink.base.build.Version;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
-import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
 import io.onlink.cli.query.AgentCommands;

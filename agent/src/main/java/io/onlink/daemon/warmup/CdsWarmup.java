@@ -1,7 +1,7 @@
 package io.onlink.daemon.warmup;
 
+import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;

@@ -1,6 +1,6 @@
 package io.onlink.feature.grants.command.token;
 
-import io.onlink.base.config.Version;
+import io.onlink.base.build.Version;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
 import io.onlink.command.system.HostFiles;

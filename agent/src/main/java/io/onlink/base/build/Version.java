@@ -1,4 +1,4 @@
-package io.onlink.base.config;
+package io.onlink.base.build;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.onlink.base.config;
+package io.onlink.base.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
