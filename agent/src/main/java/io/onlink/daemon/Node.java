@@ -52,7 +52,7 @@ public final class Node {
     private final NodeStateFile state;
     private final List<Advertisement> cachedPeers;
     private final RandomGenerator random;
-    private final Optional<RunKeys> keys;
+    private final RunKeys keys;
     private Advertisement self;
     private final Reconciler reconciler;
 
@@ -87,18 +87,13 @@ public final class Node {
         long generation = state.nextGeneration();
         long seniority = state.seniority(subnets);
         state.keep(generation, seniority, subnets);
-        this.keys = settings.nodeKey().map(pair -> RunKeys.of(pair, random));
+        this.keys = RunKeys.of(settings.nodeKey(), random);
         Set<Feature> features = new HashSet<>(settings.features());
         features.addAll(carriers.features());
         features.add(Feature.BASELINE);
         Advertisement first = new Advertisement(
                         settings.name(),
-                        new Run(
-                                keys.map(RunKeys::boot).orElseGet(() -> random.nextLong() | 1),
-                                generation,
-                                settings.gossipPort(),
-                                settings.version(),
-                                Optional.empty()),
+                        new Run(keys.boot(), generation, settings.gossipPort(), settings.version(), Optional.empty()),
                         new Claim(
                                 settings.links().nodeIp(),
                                 subnets,
@@ -108,8 +103,7 @@ public final class Node {
                                 Reservations.NONE),
                         new Capabilities(features, Attachment.NONE))
                 .attached(new Attachment(List.of(), 0, 0, 0, settings.site()));
-        this.self = keys.map(run -> first.identified(new Identity(run.node().key(), 0, Ipv4.ANY)))
-                .orElse(first);
+        this.self = first.identified(new Identity(keys.node().key(), 0, Ipv4.ANY));
     }
 
     /** Adds this host's links and offers to the first advertisement, so that a restart does not withdraw them. */
@@ -128,7 +122,13 @@ public final class Node {
 
     public GossipSettings gossipSettings() {
         return new GossipSettings(
-                settings.bind(), settings.gossipPort(), settings.seeds(), self, settings.keyring(), cachedPeers, keys);
+                settings.bind(),
+                settings.gossipPort(),
+                settings.seeds(),
+                self,
+                settings.keyring(),
+                cachedPeers,
+                Optional.of(keys));
     }
 
     /** Creates this node's gossip on the sockets {@code io}. The node joins the mesh when the driver is started. */

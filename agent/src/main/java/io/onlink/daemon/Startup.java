@@ -343,7 +343,7 @@ public record Startup(
                         .collect(Collectors.toSet()),
                 config.httpPortAt(links.nodeIp()),
                 publicAddress.site(),
-                Optional.of(nodeKey));
+                nodeKey);
         return new Node(
                 settings,
                 through,

@@ -49,6 +49,7 @@ import io.onlink.feature.nat.NatHosts;
 import io.onlink.feature.path.PathSettings;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.path.Relaying;
+import io.onlink.feature.path.fallback.Relay;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SharedAddresses;
 import io.onlink.feature.report.SizeReport;
@@ -65,18 +66,18 @@ import io.onlink.observe.history.History;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wires the agent. One method creates the parts in order, and passes each part the earlier ones that it needs. So a
- * part that is missing or misplaced does not compile.
+ * Wires the agent. One method creates the parts in order, and passes each part the earlier ones that it needs. So
+ * the method does not compile if such a part is missing, or is created too late.
  *
  * <p>The order of the calls of {@link Core#add} is also the order in which the subsystems start, get the report of a
  * pass, and appear in the status. They close in the opposite order.
@@ -100,8 +101,8 @@ final class Wiring {
         Supplier<Optional<FeaturePages>> joined = () -> Optional.ofNullable(pages.get());
         ControlApi api = core.api(loaded, status -> FeaturePages.endpoints(config, joined, status));
         if (config.kubernetes()) {
-            Runnable withdraw =
-                    () -> joined.get().ifPresent(parts -> parts.workloads().leave(false));
+            Runnable withdraw = () -> joined.get()
+                    .ifPresentOrElse(parts -> parts.workloads().leave(false), () -> Workloads.removeFiles(config));
             core.add(Cluster.ofPod(
                     config, new Cluster.Loop(api::isReady, events::deleted, events::stop, withdraw), history));
         }
@@ -177,14 +178,8 @@ final class Wiring {
         HostChecks checks = core.add(
                 HostChecks.open(config, links, carriers, startup.memory().facts(), paths::forwarding, history));
 
-        // Each pass widens the protections in this order. The fast path is first, because its leases skip all others.
-        List<Protection> protections = new ArrayList<>();
-        fastPath.ifPresent(protections::add);
-        access.ifPresent(rules -> protections.add(rules.protection(services.local()::running)));
-        protections.addAll(encryption.protections());
-        protections.addAll(guard.protections());
-        protections.add(relaying.relay());
-        Core.Tunnel tunnel = core.setUpTunnel(startup, carriers, List.copyOf(protections));
+        List<Protection> protections = protections(fastPath, access, services, encryption, guard, relaying.relay());
+        Core.Tunnel tunnel = core.setUpTunnel(startup, carriers, protections);
         links.subnet(Family.IPV4)
                 .ifPresent(subnet -> api.tunnelIsUp(subnet.tunnelAddress().v4()));
 
@@ -241,6 +236,24 @@ final class Wiring {
         // From now on, no new container or VM may get an address from this host's subnet.
         workloads.leave(false);
         return core.control.left(Leaving.member(startup, core.subsystems(), mesh));
+    }
+
+    /** Returns the protections in the order in which each pass widens them. The fast path skips all later ones. */
+    private static List<Protection> protections(
+            Optional<FastPath> fastPath,
+            Optional<AccessControl> access,
+            Services services,
+            Encryption encryption,
+            PacketGuard guard,
+            Relay relay) {
+        return Stream.of(
+                        fastPath.stream(),
+                        access.map(rules -> rules.protection(services.local()::running)).stream(),
+                        encryption.protections().stream(),
+                        guard.protections().stream(),
+                        Stream.of(relay))
+                .<Protection>flatMap(stage -> stage)
+                .toList();
     }
 
     /** Returns the traffic with each peer: the counts of the packet guard plus those of the fast path. */

@@ -20,7 +20,7 @@ public final class Recorded080 {
     /** The boot id for which the frames of the types 8 and 16 are signed. */
     public static final long RECEIVER = 2;
 
-    private static final Path WIRE = Path.of("src", "test", "resources", "wire-9cb9edf5");
+    public static final Path WIRE = Path.of("src", "test", "resources", "wire-9cb9edf5");
 
     private Recorded080() {}
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.control.Statuses;
 import io.onlink.core.gossip.Detours;
 import io.onlink.core.gossip.swim.Contact;
 import io.onlink.core.gossip.swim.Message;
@@ -22,15 +23,20 @@ import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.route.plan.TrialSource;
+import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Report;
 import io.onlink.feature.encryption.ipsec.EspMessage;
+import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.nat.NatAdvice;
 import io.onlink.feature.nat.NatProbe;
 import io.onlink.feature.report.ReportCodec;
 import io.onlink.feature.report.Requests;
+import io.onlink.feature.report.SilentMembers;
+import io.onlink.feature.services.command.ServiceFacts;
 import io.onlink.feature.subnet.SubnetAckCodec;
 import io.onlink.proto.v1.Reply;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -326,5 +332,42 @@ class Released080WireTest {
         public boolean deliver(Contact from, FrameType type, byte[] payload) {
             return delivered.addAll(List.of(from, type));
         }
+    }
+
+    @Test
+    void drainUnderstandsTheRunningAgent() throws IOException {
+        ServiceFacts facts = ServiceFacts.parse(page("drain.json"), page("services.json"));
+
+        assertThat(facts.drained()).containsExactly("web");
+        assertThat(facts.servers()).hasToString("{h1=10.42.1.0, h2=169.254.114.53}");
+        assertThat(facts.own(""))
+                .map(one -> one.service() + " " + one.state().label())
+                .containsExactly("api ok", "web drained");
+    }
+
+    @Test
+    void namesUnderstandsTheRunningAgent() throws IOException {
+        ResolverFiles files = ResolverFiles.parse(page("dns.json"));
+
+        assertThat(files.hosts()).contains("10.42.1.1 h1.onlink\n");
+        assertThat(files.servers()).isEqualTo("server=/h1.onlink/10.42.1.0\nrev-server=10.42.1.0/24,10.42.1.0\n");
+        assertThat(files.json()).isEqualTo(page("dns.json"));
+    }
+
+    @Test
+    void newHostLearnsOfASilentMember() {
+        SilentMembers members = new SilentMembers(new NodeName("h2"), 0);
+        NodeStatus.Builder status = new NodeStatus.Builder(Statuses.A, true);
+
+        members.hear(List.of("h3 reached\n"));
+        members.describe(status);
+
+        assertThat(status.build().problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.text()).contains("no route to h3"));
+    }
+
+    private static String page(String file) throws IOException {
+        return Files.readString(Recorded080.WIRE.resolve(file));
     }
 }

@@ -416,7 +416,7 @@ final class SimHost {
                 features(),
                 0,
                 world.routers().site(this),
-                Optional.of(nodeKey));
+                nodeKey);
     }
 
     @Override

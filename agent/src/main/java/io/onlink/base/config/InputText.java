@@ -37,6 +37,8 @@ public final class InputText {
     /** Word processors replace two hyphens by a dash. */
     private static final Pattern DASHES = Pattern.compile("^-?[\u2010-\u2015\u2212]-?");
 
+    private static final String RESAVE = "; save it as UTF-8, and retype any garbled lines";
+
     private InputText() {}
 
     /**
@@ -79,16 +81,14 @@ public final class InputText {
         // UTF-16 that is read as UTF-8 has zero bytes. UTF-8 that is read as UTF-16 loses its last line feed.
         int zero = text.indexOf(0);
         if (zero >= 0) {
-            throw misread(text.substring(0, zero + 1), ", or is UTF-16 without a byte-order mark (zero byte in");
+            throw new IllegalArgumentException("has a zero byte in line "
+                    + text.substring(0, zero + 1).lines().count()
+                    + ", so it mixes UTF-8 and UTF-16, is UTF-16 without a byte-order mark, or is not text" + RESAVE);
         } else if (bytes.length > 0 && bytes[bytes.length - 1] == '\n' && !text.endsWith("\n")) {
-            throw misread(text, " (UTF-8 in");
+            throw new IllegalArgumentException(
+                    "mixes UTF-8 and UTF-16 (UTF-8 in line " + text.lines().count() + ")" + RESAVE);
         }
         return text;
-    }
-
-    private static IllegalArgumentException misread(String upToFault, String evidence) {
-        return new IllegalArgumentException("mixes UTF-8 and UTF-16" + evidence + " line "
-                + upToFault.lines().count() + "); save it as UTF-8, and retype any garbled lines");
     }
 
     /** The library only names the encoding here, because its own decoder stops at a stray byte in a comment. */

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * the group permissions.
  */
 public final class KeyFile {
+    private static final String FORM = "; a key is the line of 44 characters that 'onlink keygen' prints";
+
     /** Maximum size in bytes. */
     public static final int MAX_BYTES = 4096;
 
@@ -146,7 +148,7 @@ public final class KeyFile {
         try {
             lines = InputText.decode(bytes).lines().toList();
         } catch (IllegalArgumentException e) {
-            throw bad(String.valueOf(e.getMessage()));
+            throw bad(e.getMessage() + FORM);
         }
         for (int i = 0; i < lines.size(); i++) {
             String line = InputText.value(lines.get(i));
@@ -154,8 +156,7 @@ public final class KeyFile {
                 try {
                     keys.add(MeshKey.parse(line));
                 } catch (IllegalArgumentException e) {
-                    throw bad("line " + (i + 1) + " " + e.getMessage()
-                            + "; a key is the line of 44 characters that 'onlink" + " keygen' prints");
+                    throw bad("line " + (i + 1) + " " + e.getMessage() + FORM);
                 }
             }
         }

@@ -130,6 +130,8 @@ public final class InviteCommand {
                             + " run: onlink invite NAME ADDRESS. Add --renew for a host that has been a member,"
                             + " or --replace for"
                             + " its successor" + Problem.LOST_AUTHORITY);
+        } else if (!call.value(Options.SIGNER, "").isEmpty()) {
+            throw ExitException.config("a grant is for one host; add its NAME and ADDRESS");
         } else if (named) {
             throw ExitException.config(
                     "this host has no authority, so an invitation cannot be limited to a name; give no arguments, or run: onlink init --grants");

@@ -17,7 +17,6 @@ import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Link;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -38,7 +37,6 @@ import java.util.Set;
  * @param features the capabilities that this node advertises, besides those of the carriers
  * @param httpPort the port at which this node serves metrics on its node IP; 0 if it does not
  * @param site this node's private network and its addresses behind NAT
- * @param nodeKey empty only in tests of agents without a node key
  */
 public record NodeSettings(
         NodeName name,
@@ -62,7 +60,7 @@ public record NodeSettings(
         int httpPort,
 
         Site site,
-        Optional<NodeKeyPair> nodeKey) {
+        NodeKeyPair nodeKey) {
     /**
      * Returns the LANs, MTU, metrics port and site that this node advertises, given the kernel's state in {@code dump}.
      * Only a node with an IPv6 subnet advertises its tunnel's MTU. Peers can measure that MTU with IPv4 probes, but not

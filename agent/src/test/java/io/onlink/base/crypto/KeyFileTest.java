@@ -77,7 +77,10 @@ class KeyFileTest {
     void keyAppendedInUtf16IsNamed() throws Exception {
         KeyFile file = keyFile(ONE + "\n");
         Files.writeString(directory.resolve("key"), TWO + "\r\n", UTF_16LE, StandardOpenOption.APPEND);
-        assertThatThrownBy(file::read).isInstanceOf(BadKeyFile.class).hasMessageContaining("mixes UTF-8 and UTF-16");
+        assertThatThrownBy(file::read)
+                .isInstanceOf(BadKeyFile.class)
+                .hasMessageContaining("mixes UTF-8 and UTF-16")
+                .hasMessageContaining("onlink keygen");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.onlink.core.loop;
 import io.onlink.base.config.Seed;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.mesh.claim.ClaimPolicy;
@@ -11,7 +12,7 @@ import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.TunnelSettings;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -51,7 +52,7 @@ public final class LoopSettings {
                 self.features(),
                 0,
                 Site.NONE,
-                Optional.empty());
+                NodeKeyPair.generate(new Random(1)));
     }
 
     /** Returns the additions of a host that offers nothing, and whose subnet is in its settings. */

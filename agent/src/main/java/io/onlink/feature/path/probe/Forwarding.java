@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * What this host does with the packets of workloads. Probes end at the host, so they cannot find that out.
  *
- * @param carriers for those that rank above the tunnel: whether this host forwards through them what it forwards through the tunnel
+ * @param carriers for those that rank above the tunnel: whether this host forwards through them what it forwards
+ *     through the tunnel
  * @param others the same for all other carriers; empty until the next check
  * @param shadowed whether another program's route or rule takes packets away from the mesh
  * @param cutOff whether that, the firewall or a sysctl stops all workloads from reaching a peer

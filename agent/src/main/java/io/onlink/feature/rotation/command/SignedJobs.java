@@ -14,7 +14,7 @@ import io.onlink.feature.grants.AuthorityKey;
 import io.onlink.feature.grants.command.AuthorityDirectory;
 import java.util.Optional;
 
-/** Runs jobs in the agent for one command, prints their output, and signs for the authority if this host has its key. */
+/** Runs a command's jobs in the agent, prints their output, and signs them if this host has the authority's key. */
 public final class SignedJobs {
     final AgentClient agent;
     final Optional<AuthorityDirectory> directory;
