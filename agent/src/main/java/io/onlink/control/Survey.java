@@ -26,7 +26,6 @@ record Survey(List<Host> hosts, boolean complete, List<String> gone) {
         PROBLEM,
         /** It has no subnet yet. */
         CHOOSING,
-
         /** Gossip hears its agent, but no usable reply has come. */
         NO_ANSWER,
         /** Gossip does not hear its agent, and its routes stay. */

@@ -76,7 +76,6 @@ public record Invitation(List<String> settings, Map<Setting, String> files, Extr
 
         private String text() {
             StringBuilder text = new StringBuilder(EXTRAS);
-
             retired.forEach(key -> text.append(",retired=").append(key));
             witnesses.forEach(member -> text.append(",ask=").append(member));
             nodeKey.ifPresent(key -> text.append(",node-key=")

@@ -168,7 +168,7 @@ final class NatSetup {
         } else if (!hasWireGuard.getAsBoolean()) {
             return "its kernel lacks the module wireguard. Install the kernel's extra modules";
         } else if (!keys.grantHasPlaceholder()) {
-            return "its grant lacks a placeholder. Invite again with --public-ip shared";
+            return "its grant lacks a placeholder. Invite this host again with its private address and --replace";
         }
         return isTaken() ? "another host has the placeholder of its node key. Invite again" : "";
     }

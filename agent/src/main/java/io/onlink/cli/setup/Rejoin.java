@@ -121,8 +121,8 @@ final class Rejoin {
         boolean neverJoined = Files.notExists(StateFile.VIEW.in(config.stateDir()))
                 && RejoinFile.read(config.stateDir()).isEmpty();
         if (former && config.sharedNat() && !keys.grantHasPlaceholder()) {
-            throw ExitException.config(
-                    "the grant of the invitation lacks a placeholder; invite again with --public-ip shared");
+            throw ExitException.config("the grant of the invitation lacks a placeholder;"
+                    + " invite this host again with its private address and --replace");
         }
         addSeeds(former);
         if ((changed && neverJoined) || (former && config.autoSubnet().isPresent())) {

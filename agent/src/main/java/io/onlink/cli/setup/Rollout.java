@@ -58,7 +58,6 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
             throws ExitException {
         Map<String, String> own = MeshWide.settings(config);
         List<Answers.OtherHost> differing = new ArrayList<>();
-
         List<NodeName> unknown = new ArrayList<>();
         for (Answers.OtherHost host : hosts) {
             boolean differs = settings.stream()

@@ -181,7 +181,6 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     public void send(Advertisement to, EspMessage message) {
         Messenger messenger = gossip;
         if (messenger != null) {
-
             messenger.sendDirectly(
                     to, FrameType.KEYS, message.signed(messenger.keys().node(), ownBoot, to.boot()));
         }

@@ -33,7 +33,6 @@ public final class NatHosts implements Subsystem {
     private final Advertisement self;
     private final String tunnel;
     private final Membership gossip;
-
     private volatile Collection<Advertisement> peers = List.of();
     private volatile boolean complete;
     private volatile boolean usesWireGuard;
@@ -118,7 +117,6 @@ public final class NatHosts implements Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-
         if (self.isBehindSharedNat()) {
             to.fact("address", "this host is behind NAT; it uses WireGuard and relays outside its private network");
         }

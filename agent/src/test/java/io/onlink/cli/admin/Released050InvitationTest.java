@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 
 /** An invitation that 0.5.0 has printed in a mesh with {@code dns: true}. */
 class Released050InvitationTest {
-
     @Test
     void dnsInTheFirstPartIsRead() throws IOException {
         Path file = Recorded050.STATE.resolve("invitation.txt");

@@ -99,7 +99,6 @@ public final class MemberTable {
     private final KeyExpiry keyExpiry;
     private final Evidence evidence;
     private final HeardRuns runs;
-
     private final HostRegister register;
 
     /**

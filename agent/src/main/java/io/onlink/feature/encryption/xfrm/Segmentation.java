@@ -43,10 +43,8 @@ public final class Segmentation implements AutoCloseable {
     }
 
     public static Segmentation open() throws KernelException {
-
         int socket = LibC.socket(Uapi.AF_INET, Uapi.SOCK_DGRAM | Uapi.SOCK_CLOEXEC, 0);
         if (socket < 0) {
-
             throw NetlinkSocket.exception("open a socket", socket);
         }
         return new Segmentation(socket);
@@ -104,7 +102,6 @@ public final class Segmentation implements AutoCloseable {
 
     @Override
     public void close() {
-
         LibC.close(socket);
     }
 }
