@@ -214,7 +214,8 @@ class StatusPagesTest {
         status.problem(Code.FORWARDING.error("a \"b\"\n\u001b c").run("run", "true"));
         assertThat(StatusJson.status(build()).replace('"', '\''))
                 .startsWith("{'ready':true,"
-                        + "'self':{'name':'a','node_ip':'192.0.2.1','subnets':['10.42.1.0/24'],'version':'0.9.0','encrypt':'off'},"
+                        + "'self':{'name':'a','node_ip':'192.0.2.1','subnets':['10.42.1.0/24'],"
+                        + "'version':'0.9.0','encrypt':'off'},"
                         + "'problems':[{'code':'forwarding','severity':'error','peer':'','text':'a \\'b\\'?? c','advice':'run','command':'true'}],"
                         + "'peers':[{'name':'b','node_ip':'192.0.2.2','subnets':['10.42.2.0/24'],'silent':false,'encryption':'encrypted',"
                         + "'encrypted_since':'1970-01-01T00:01:00Z','carrier':'gre+esp','reachable':true,"

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.DrivenAgent;
 import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
-import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.core.route.ReconcileResult;
@@ -16,7 +16,6 @@ import io.onlink.linux.model.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Times are nanoseconds of the agent's clock, which starts at 0. */
@@ -67,8 +66,12 @@ class ConvergenceTimerTest {
     }
 
     private void peersAreThere() throws InterruptedException {
+        peersAreThere(Claims.of(B_AND_C));
+    }
+
+    private void peersAreThere(List<Advertisement> peers) throws InterruptedException {
         step(0);
-        driven.events.gossip(Claims.alive(B_AND_C), 0, 0);
+        driven.events.gossip(Claims.afterLeaves(List.of(), peers), 0, 0);
         step(1);
         convergence.notified(OF_B, true, SECOND);
         convergence.notified(OF_C, true, SECOND);
@@ -97,15 +100,10 @@ class ConvergenceTimerTest {
 
     @Test
     void leavesAreMeasuredFromTheirAnnouncement() throws InterruptedException {
-        peersAreThere();
-        driven.events.gossip(
-                new MembershipSnapshot(
-                        Claims.of("c 172.16.168.113 10.42.3.0/24"),
-                        Set.of(Claims.one("b 172.16.165.244 10.42.2.0/24").boot()),
-                        List.of(),
-                        true),
-                2 * SECOND,
-                2 * SECOND);
+        Advertisement b = Claims.keyed("b 172.16.165.244 10.42.2.0/24");
+        Advertisement c = Claims.one("c 172.16.168.113 10.42.3.0/24");
+        peersAreThere(List.of(b, c));
+        driven.events.gossip(Claims.afterLeaves(List.of(b), List.of(c)), 2 * SECOND, 2 * SECOND);
         step(1);
         convergence.notified(OF_B, false, 2 * SECOND + 4);
         assertThat(seen).containsExactly("leave 4");

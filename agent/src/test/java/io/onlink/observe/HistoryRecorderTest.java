@@ -7,7 +7,6 @@ import io.onlink.core.loop.DrivenAgent;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.MembershipSnapshot;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.member.Reachability;
 import io.onlink.observe.history.ChangeAttribution;
@@ -18,8 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,9 @@ class HistoryRecorderTest {
     private long now;
     private int read;
 
+    /** Makes the claim of a line. A test in which a host leaves needs {@link Claims#keyed}. */
+    private Function<String, Advertisement> claim = Claims::one;
+
     private List<String> step(double seconds) throws InterruptedException {
         now += (long) (seconds * 1e9);
         int before = driven.reports.size();
@@ -50,7 +54,8 @@ class HistoryRecorderTest {
     }
 
     private List<String> gossip(String claims) throws InterruptedException {
-        driven.events.gossip(Claims.alive(claims));
+        driven.events.gossip(
+                Claims.afterLeaves(List.of(), claims.lines().map(claim).toList()));
         return step(0.1);
     }
 
@@ -66,6 +71,7 @@ class HistoryRecorderTest {
 
     @Test
     void eventsCountHostsAndNotRuns() throws InterruptedException {
+        claim = Claims::keyed;
         step(0);
         gossip(B + "\n" + C);
         gossip(C);
@@ -73,13 +79,12 @@ class HistoryRecorderTest {
         assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 2L, "leave", 0L, "fail", 0L, "flap", 0L));
 
         gossip(C);
-        driven.events.answered(Claims.one(B).name(), Claims.one(B).boot(), Reachability.NO_ANSWER);
+        answered(B, Reachability.NO_ANSWER);
         step(0.1);
         gossip(B + "\n" + C);
         assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 3L, "leave", 0L, "fail", 1L, "flap", 1L));
 
-        driven.events.gossip(
-                new MembershipSnapshot(Claims.of(C), Set.of(Claims.one(B).boot()), List.of(), true));
+        leave(B, C);
         step(0.1);
         gossip(B + "\n" + C);
         assertThat(recorder.events().counts()).isEqualTo(Map.of("join", 4L, "leave", 1L, "fail", 1L, "flap", 1L));
@@ -105,13 +110,10 @@ class HistoryRecorderTest {
 
     @Test
     void leavesDeathsAndExpiredHoldsDiffer() throws InterruptedException {
+        claim = Claims::keyed;
         step(0);
         gossip(B + "\n" + C + "\nd 172.16.168.114 10.42.4.0/24");
-        driven.events.gossip(new MembershipSnapshot(
-                Claims.of(C + "\nd 172.16.168.114 10.42.4.0/24"),
-                Set.of(Claims.one(B).boot()),
-                List.of(),
-                true));
+        leave(B, C, "d 172.16.168.114 10.42.4.0/24");
         assertThat(step(0.1)).containsExactly("left: peer b left the mesh; it was 172.16.165.244 with 10.42.2.0/24");
         gossip("d 172.16.168.114 10.42.4.0/24");
         answered("d 172.16.168.114 10.42.4.0/24", Reachability.UNDERLAY);
@@ -130,15 +132,14 @@ class HistoryRecorderTest {
                         + " host answers; it was 172.16.168.114 with 10.42.4.0/24");
     }
 
-    private void leave(String claim) throws InterruptedException {
-        driven.events.gossip(
-                new MembershipSnapshot(List.of(), Set.of(Claims.one(claim).boot()), List.of(), true));
-        step(0);
+    private void leave(String leaver, String... others) {
+        driven.events.gossip(Claims.afterLeaves(
+                List.of(claim.apply(leaver)), Stream.of(others).map(claim).toList()));
     }
 
-    private void answered(String claim, Reachability verdict) {
-        driven.events.answered(
-                new NodeName(claim.substring(0, 1)), Claims.one(claim).boot(), verdict);
+    private void answered(String line, Reachability verdict) {
+        Advertisement peer = claim.apply(line);
+        driven.events.answered(peer.name(), peer.boot(), verdict);
     }
 
     @Test
@@ -153,6 +154,7 @@ class HistoryRecorderTest {
 
     @Test
     void refusedClaimsAreRecordedOnceAMinute() throws InterruptedException {
+        claim = Claims::keyed;
         step(0);
         assertThat(gossip("b 172.16.165.244 192.0.2.0/24"))
                 .singleElement()
@@ -160,9 +162,11 @@ class HistoryRecorderTest {
                 .startsWith("refused: claim of b refused: ");
         for (int i = 0; i < 20; i++) {
             leave("b 172.16.165.244 192.0.2.0/24");
+            step(0);
             assertThat(gossip("b 172.16.165.244 192.0.2.0/24")).isEmpty();
         }
         leave("b 172.16.165.244 192.0.2.0/24");
+        step(0);
         step(61);
         assertThat(gossip("b 172.16.165.244 192.0.2.0/24")).isEmpty();
         assertThat(step(61)).hasSize(1);
@@ -250,7 +254,7 @@ class HistoryRecorderTest {
         gossip(three);
         gossip("");
         step(0);
-        three.lines().forEach(claim -> answered(claim, Reachability.NO_ANSWER_ALONE));
+        three.lines().forEach(line -> answered(line, Reachability.NO_ANSWER_ALONE));
         assertThat(step(0.1)).singleElement().asString().startsWith("guarded: this host may be isolated");
         assertThat(gossip(three)).singleElement().asString().startsWith("released: this host is connected again");
     }

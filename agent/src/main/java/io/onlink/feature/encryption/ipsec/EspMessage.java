@@ -85,7 +85,7 @@ public record EspMessage(long sequence, long acknowledged, boolean wantsReply, S
                 .array();
     }
 
-    /** Whether this run has signed these bytes for the run {@code to} with its node key. The signature is at the end. */
+    /** Whether this run has signed these bytes for the run {@code to} with its node key, at their end. */
     public static boolean isFrom(Advertisement sender, long to, byte[] bytes) {
         int end = Math.max(BYTES, bytes.length - NodeKey.SIGNATURE);
         return bytes.length >= end

@@ -97,7 +97,7 @@ final class Planning {
         });
         if (!obstacles.isEmpty()
                 && (!options.force() || obstacles.containsKey(parts.self().name()))) {
-            refuse(recipients);
+            refuse();
             return;
         }
         long own = parts.own().promised().map(Ballot::number).orElse(0L);
@@ -118,7 +118,7 @@ final class Planning {
         out.propose(new RotationPlan(ballot, recipients, leftBehind(), options));
     }
 
-    private void refuse(List<HostEntry> recipients) {
+    private void refuse() {
         String text = "the key was not changed, because these hosts cannot get a new one:\n" + list(obstacles)
                 + "Start or set up those hosts. --force leaves them behind.";
         List<NodeName> gone = obstacles.keySet().stream()
