@@ -279,8 +279,8 @@ class SetCommandTest {
                 List.of());
 
         assertThat(printed())
-                .contains("the version on d lacks", "the settings of e are not known")
-                .contains("for host in -oProxyCommand=192.0.2.2; do")
+                .contains("the settings of e are not known")
+                .contains("for host in -oProxyCommand=192.0.2.2 d=192.0.2.4; do")
                 .contains(" admin@${host#*=} sudo onlink set --brief encrypt=prefer || ")
                 .doesNotContain("reboot");
     }

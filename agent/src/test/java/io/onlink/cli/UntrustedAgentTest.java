@@ -146,7 +146,7 @@ class UntrustedAgentTest {
 
     @Test
     void invitationTakesNoOtherFileForTheAuthority() throws IOException {
-        assertThat(run("invite", "authority=" + write("shadow", "root:secret\n"), ""))
+        assertThat(run("invite", "authority=" + write("shadow", "root:secret\n"), "\n" + directory))
                 .startsWith("78: ")
                 .contains("PEM public keys");
     }
