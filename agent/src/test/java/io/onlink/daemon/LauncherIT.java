@@ -242,7 +242,8 @@ class LauncherIT {
     }
 
     /**
-     * Each command loads the list of features. Without the class archive, the JVM also loads classes to verify them.
+     * Each command loads the commands of all features. Without the class archive, the JVM also loads classes to verify
+     * them.
      */
     @Test
     void aCommandLoadsNoClassOfTheAgent() throws Exception {
@@ -259,13 +260,13 @@ class LauncherIT {
                 .map(line -> line.split(" ", 2)[0])
                 .toList();
         assertThat(names)
-                .contains("io.onlink.feature.services.ServicesFeature")
+                .contains("io.onlink.feature.services.command.ServiceCommands")
                 .noneMatch(name -> name.matches("io\\.(netty|atomix|micrometer)\\..*"));
         for (String name : names) {
             Class<?> type = name.startsWith("io.onlink.")
                     ? Class.forName(name.split("\\$", 2)[0], false, getClass().getClassLoader())
                     : Object.class;
-            // The verifier loads a few interfaces that the extensions name.
+            // The verifier loads a few interfaces that the commands name.
             if (!type.isInterface()) {
                 assertThat(name).doesNotMatch("io\\.onlink\\.(daemon|core\\.(gossip|loop))\\..*");
                 assertThat(Subsystem.class.isAssignableFrom(type)).as(name).isFalse();
