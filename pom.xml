@@ -34,7 +34,9 @@
     <excluded.uml>uml</excluded.uml>
     <!-- deploy/test sets this to slow. -->
     <excluded.slow>nothing</excluded.slow>
-    <test.jvm>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --add-exports=java.base/sun.nio.ch=ALL-UNNAMED
+    <!-- A heap of fixed size in huge pages spares the tests most collections and page faults. -->
+    <test.jvm>-Xms768m -Xmx768m -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1
+      --add-exports=java.base/sun.nio.ch=ALL-UNNAMED
       -Djdk.serialFilter=!* -Dio.prometheus.metrics.exemplars_enabled=false
       -Djazzer.hooks=${fuzzing}</test.jvm>
     <!-- Without the profile fuzz, known inputs are only repeated; that needs no instrumentation, which is slow. -->
