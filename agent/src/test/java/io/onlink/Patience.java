@@ -13,7 +13,14 @@ public final class Patience implements Extension {
     public static final int MILLIS = SECONDS * 1000;
     public static final Duration LIMIT = Duration.ofSeconds(SECONDS);
 
+    private static final int FIRST_POLL_MILLIS = 100;
+    private static final int SLOWEST_POLL_MILLIS = 1000;
+
     static {
         Awaitility.setDefaultTimeout(LIMIT);
+        // A poll often starts a process and renders a page. So the longer a wait lasts, the less often it polls.
+        Awaitility.setDefaultPollDelay(Duration.ofMillis(FIRST_POLL_MILLIS));
+        Awaitility.setDefaultPollInterval(
+                (polls, last) -> Duration.ofMillis(Math.min((long) polls * FIRST_POLL_MILLIS, SLOWEST_POLL_MILLIS)));
     }
 }

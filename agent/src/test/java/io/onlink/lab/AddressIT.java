@@ -192,6 +192,7 @@ class AddressIT extends OnHosts {
             net.ip(1, "addr del 172.31.7.1/24 dev eth0");
             net.ip(1, "addr add 172.31.7.1/24 dev eth0");
             await().atMost(Netns.SOON)
+                    .pollInterval(Duration.ofMillis(100))
                     .during(Duration.ofSeconds(6))
                     .untilAsserted(() -> assertThat(net.routes(1)).isEqualTo(net.routesTo(2, 3)));
             // When eth0's address is deleted and added again, only its connected and local routes change. The mesh

@@ -35,6 +35,7 @@ class FaultsIT extends OnHosts {
             net.awaitLog(1, "h3: its agent is silent, but its host answers through the tunnel; routes stay");
             net.awaitLog(2, "h3: its agent is silent, but its host answers through the tunnel; routes stay");
             await().atMost(Netns.SOON)
+                    .pollInterval(Duration.ofMillis(100))
                     .during(Duration.ofSeconds(8))
                     .untilAsserted(() -> assertThat(net.log(1) + net.log(2)).doesNotContain("removing its routes"));
             signal(agents[2], "CONT");
@@ -52,6 +53,7 @@ class FaultsIT extends OnHosts {
             // Packets from host 1 to host 2 are lost; all others arrive.
             net.ip(1, "neigh replace 172.31.7.2 lladdr 02:00:00:00:00:99 dev eth0 nud permanent");
             await().atMost(Netns.SOON)
+                    .pollInterval(Duration.ofMillis(100))
                     .during(Duration.ofSeconds(8))
                     .untilAsserted(() -> assertThat(net.routes(1) + net.routes(2))
                             .isEqualTo(net.routesTo(2, 3) + net.routesTo(1, 3)));

@@ -61,6 +61,7 @@ class IsolationIT {
             // route to host 2, which it must not do.
             net.awaitRoutes(2, net.routesTo());
             await().atMost(Netns.SOON)
+                    .pollInterval(Duration.ofMillis(100))
                     .during(Duration.ofSeconds(5))
                     .untilAsserted(() -> assertThat(net.routes(1)).isEqualTo(net.routesTo(2)));
             assertThat(net.log(1)).doesNotContain("removing its routes");

@@ -248,7 +248,6 @@ public final class Netns implements AutoCloseable {
     /** Waits until Onlink's routes on a host equal the expected text. A failure message includes the agent's log. */
     public void awaitRoutes(int host, String expected) {
         await().atMost(SOON)
-                .pollInterval(Duration.ofMillis(50))
                 .untilAsserted(() -> assertThat(routes(host))
                         .as(() -> "host " + host + ", log of its agent:\n" + log(host))
                         .isEqualTo(expected));
