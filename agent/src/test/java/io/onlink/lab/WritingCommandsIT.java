@@ -55,9 +55,8 @@ class WritingCommandsIT {
     /** This counter gives the namespaces of concurrent stories different names. */
     private static final AtomicInteger STARTED = new AtomicInteger();
 
-    /** A command prints one of these texts when it refuses its arguments. */
-    private static final Pattern PARSER_ERROR = Pattern.compile("given (twice|2 times)|not expected|no such flag"
-            + "|did you mean --| is missing|give (a|one|the) |only one URL|no valid HOST");
+    /** A command exits with one of these statuses if it refuses its arguments or settings, or finds no agent. */
+    private static final List<String> REFUSALS = List.of("64", "69", "78");
 
     /** The shell would only split such a line into words, and remove the quotes. */
     private static final Pattern PLAIN_COMMAND = Pattern.compile("onlink( [\\w.,/:=-]+| '[^' ]*')+");
@@ -74,10 +73,11 @@ class WritingCommandsIT {
             return (line + " ").startsWith("onlink " + command + " ", line.lastIndexOf("onlink "));
         }
 
-        /** A row needs no JVM of its own if it only tests the parser, or if it polls the agent's socket. */
+        /** A row needs no JVM of its own if its command refuses to begin, or if it polls the agent's socket. */
         boolean runsInProcess() {
             return PLAIN_COMMAND.matcher(line).matches()
-                    && (kind.equals("await") || PARSER_ERROR.matcher(text).find());
+                    && !tests("agent")
+                    && (kind.equals("await") || REFUSALS.contains(status));
         }
 
         List<String> arguments() {
