@@ -34,9 +34,10 @@
     <excluded.uml>uml</excluded.uml>
     <!-- deploy/test sets this to slow. -->
     <excluded.slow>nothing</excluded.slow>
-    <!-- A heap of fixed size in huge pages spares the tests most collections and page faults. -->
+    <!-- A heap of fixed size in huge pages spares the tests most collections and page faults.
+         With VFORK, each command that a test runs needs no helper program. -->
     <test.jvm>-Xms768m -Xmx768m -XX:+UseTransparentHugePages -XX:+UseSerialGC -XX:TieredStopAtLevel=1
-      --add-exports=java.base/sun.nio.ch=ALL-UNNAMED
+      --add-exports=java.base/sun.nio.ch=ALL-UNNAMED -Djdk.lang.Process.launchMechanism=VFORK
       -Djdk.serialFilter=!* -Dio.prometheus.metrics.exemplars_enabled=false
       -Djazzer.hooks=${fuzzing}</test.jvm>
     <!-- Without the profile fuzz, known inputs are only repeated; that needs no instrumentation, which is slow. -->

@@ -75,15 +75,17 @@ public final class Namespace {
         if (LIBRARY.unshare(CLONE_NEWNET) != 0) {
             throw new IllegalStateException("unshare(CLONE_NEWNET) failed; these tests need root");
         }
-        run("ip link set lo up");
-        run("ip link add tunl1 type veth peer name far");
-        run("ip link set far up");
-        run("ip address add 10.42.1.0/32 dev tunl1");
-        run("ip link set tunl1 up");
         // Reading a link makes the kernel send its pending carrier notification now. Otherwise that could arrive later
         // and look like an effect of the test.
-        run("ip link show far");
-        run("ip link show tunl1");
+        feed("ip -batch -", """
+                link set lo up
+                link add tunl1 type veth peer name far
+                link set far up
+                address add 10.42.1.0/32 dev tunl1
+                link set tunl1 up
+                link show far
+                link show tunl1
+                """);
     }
 
     /** Runs a command and returns its standard output. Throws if the command fails. */

@@ -13,15 +13,19 @@ import java.util.stream.Stream;
  * @param json its content
  */
 record Board(Path file, Yaml json) {
+    private static final List<Board> ALL = Yaml.files("dashboards", ".json").stream()
+            .map(file -> new Board(file, Yaml.read(file)))
+            .toList();
+
     static List<Board> all() {
-        return Yaml.files("dashboards", ".json").stream()
-                .map(file -> new Board(file, Yaml.read(file)))
-                .toList();
+        return ALL;
     }
 
     static Board of(String uid) {
-        Path file = Yaml.GRAFANA.resolve("dashboards/" + uid + ".json");
-        return new Board(file, Yaml.read(file));
+        return ALL.stream()
+                .filter(board -> board.file.endsWith(uid + ".json"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Whether this is the dashboard Node. The others show any number of hosts. */
