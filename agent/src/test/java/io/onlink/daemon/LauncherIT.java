@@ -251,6 +251,8 @@ class LauncherIT {
         Map<String, String> options = Map.of(
                 "ONLINK_RUN_DIR",
                 directory.toString(),
+                "ONLINK_STATE_DIR",
+                directory.toString(),
                 "ONLINK_JAVA_OPTS",
                 "-Xshare:off -Xlog:class+load:file=" + loaded + ":none");
 

@@ -40,8 +40,8 @@ class Released070FormatsTest {
         InstantSource clock = InstantSource.fixed(Instant.parse("2054-05-21T20:50:29Z"));
         assertThat(new TokenReport(Recorded070.STATE, clock).addTo(Map.of())).containsEntry(Report.TOKENS, TOKENS);
 
-        List<TokenSummary> tokens = TokenReport.file(Recorded070.STATE).last();
-        TokenReport.file(directory).keepNow(tokens);
+        List<TokenSummary> tokens = TokenSummary.file(Recorded070.STATE).last();
+        TokenSummary.file(directory).keepNow(tokens);
         assertSameBytes("tokens");
     }
 

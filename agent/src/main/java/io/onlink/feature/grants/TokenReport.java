@@ -1,7 +1,5 @@
 package io.onlink.feature.grants;
 
-import io.onlink.core.state.ListFile;
-import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Report;
 import io.onlink.extension.Subsystem;
@@ -16,15 +14,10 @@ import java.util.stream.Collectors;
  * commands keep a summary in the state file {@code tokens}.
  */
 public record TokenReport(Path stateDir, InstantSource clock) implements Subsystem {
-    /** Returns the state file {@code tokens}, which has a summary of each join token of this host. */
-    public static ListFile<TokenSummary> file(Path stateDir) {
-        return ListFile.tokens(StateDirectory.of(stateDir), TokenSummary::parse);
-    }
-
     @Override
     public void describe(NodeStatus.Builder to) {
         if (to.isThorough()) {
-            for (TokenSummary token : file(stateDir).last()) {
+            for (TokenSummary token : TokenSummary.file(stateDir).last()) {
                 token.expiryNote(clock.instant()).ifPresent(to::problem);
             }
         }
@@ -32,7 +25,7 @@ public record TokenReport(Path stateDir, InstantSource clock) implements Subsyst
 
     /** Returns a copy of a report's settings that lists the unexpired tokens, if any, as {@link Report#TOKENS}. */
     public Map<String, String> addTo(Map<String, String> settings) {
-        String tokens = file(stateDir).last().stream()
+        String tokens = TokenSummary.file(stateDir).last().stream()
                 .filter(token -> !token.hasExpired(clock.instant()))
                 .map(token -> token.id() + " " + token.group())
                 .collect(Collectors.joining(","));

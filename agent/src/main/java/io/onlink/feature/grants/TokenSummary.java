@@ -1,7 +1,10 @@
 package io.onlink.feature.grants;
 
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,5 +89,10 @@ public record TokenSummary(String id, String group, Optional<Instant> expiry) {
     @Override
     public String toString() {
         return id + " " + group + " " + expiry.map(Instant::toString).orElse("never");
+    }
+
+    /** Returns the state file {@code tokens}, which has a summary of each join token of this host. */
+    public static ListFile<TokenSummary> file(Path stateDir) {
+        return ListFile.tokens(StateDirectory.of(stateDir), TokenSummary::parse);
     }
 }

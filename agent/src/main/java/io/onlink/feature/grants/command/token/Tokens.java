@@ -16,7 +16,6 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import io.onlink.extension.PageText;
-import io.onlink.feature.grants.TokenReport;
 import io.onlink.feature.grants.TokenSummary;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +137,7 @@ public final class Tokens {
         try {
             // A container sees its host's state directory but not authorized_keys, so it must not write the summary.
             if (Files.isWritable(state) && !call.isInImage()) {
-                TokenReport.file(state)
+                TokenSummary.file(state)
                         .keep(all().stream().map(JoinToken::summary).toList());
             }
         } catch (ExitException unreadable) {

@@ -2,7 +2,7 @@ package io.onlink.feature.grants.command.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.onlink.feature.grants.TokenReport;
+import io.onlink.feature.grants.TokenSummary;
 import io.onlink.released.Recorded080;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ class Released080TokensTest {
     void agentAndUserDataNameTheToken() throws Exception {
         UserData data = UserData.parse(Files.readString(Recorded080.STATE.resolve("user-data.yaml")));
 
-        assertThat(TokenReport.file(Recorded080.STATE).last()).singleElement().hasToString(TOKEN);
+        assertThat(TokenSummary.file(Recorded080.STATE).last()).singleElement().hasToString(TOKEN);
         assertThat(data.token()).hasToString(TOKEN);
         assertThat(data.inviterNames()).containsExactly("h1");
         assertThat(lines()).anyMatch(line -> line.contains(" " + data.publicKey() + " "));
