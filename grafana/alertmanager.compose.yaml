@@ -11,5 +11,6 @@ services:
       - --cluster.listen-address=
     network_mode: host
     volumes:
-      - ./alertmanager:/etc/alertmanager:ro,z
+      # The file has the webhook's URL, so only its owner may enter the directory around it.
+      - ./alertmanager/alertmanager.yml:/etc/alertmanager/alertmanager.yml:ro,z
     restart: always

@@ -8,7 +8,6 @@ import io.onlink.command.call.Questions;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.Answers;
 import io.onlink.command.system.Compose;
-import io.onlink.command.system.HostFiles;
 import io.onlink.core.status.Problem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +69,7 @@ public final class MonitoringCommand {
             throw new ExitException(1, what + "; nothing was changed. To replace them, add --yes");
         }
         for (Map.Entry<String, String> file : files.entrySet()) {
-            HostFiles.writePublic(directory.resolve(file.getKey()), file.getValue());
+            Notifications.write(directory, file.getKey(), file.getValue());
         }
         Stream.concat(
                         isNew ? PORTS.stream() : Stream.empty(),

@@ -29,6 +29,8 @@ record Notifications(Kind kind, URI url) {
 
     static final int PORT = 9093;
 
+    private static final String ALERTMANAGER_FILE = "alertmanager/alertmanager.yml";
+
     private static final String HEADER = "# onlink notifications 1";
     private static final URI OWN_ALERTMANAGER = URI.create("http://127.0.0.1:" + PORT);
     static final Notifications NONE = new Notifications(Kind.NONE, OWN_ALERTMANAGER);
@@ -145,11 +147,25 @@ record Notifications(Kind kind, URI url) {
                                 quoted(alertmanager.getRawAuthority())),
                 String::concat);
         if (kind == Kind.WEBHOOK) {
-            files.put(
-                    "alertmanager/alertmanager.yml",
-                    template.apply("alertmanager.yml").replace(EXAMPLE, quoted(url.toString())));
+            files.put(ALERTMANAGER_FILE, template.apply("alertmanager.yml").replace(EXAMPLE, quoted(url.toString())));
             String service = template.apply("alertmanager.compose.yaml").replaceFirst("(?s).*\nservices:\n", "");
             files.computeIfPresent("compose.yaml", (name, text) -> text.replace("\nvolumes:", service + "\nvolumes:"));
+        }
+    }
+
+    /**
+     * Writes a file of the directory. A webhook's URL is often a secret, so other users cannot read the two files that
+     * have it. Alertmanager's container has another user, and gets its file mounted from within a private directory.
+     */
+    static void write(Path directory, String name, String text) throws ExitException {
+        Path file = directory.resolve(name);
+        if (name.equals(ALERTMANAGER_FILE)) {
+            HostFiles.makePrivateDirectory(file.resolveSibling(""));
+        }
+        if (name.equals(FILE)) {
+            HostFiles.writeSecret(file, text);
+        } else {
+            HostFiles.writePublic(file, text);
         }
     }
 

@@ -76,6 +76,16 @@ public final class HostFiles {
         }
     }
 
+    /** Creates a directory if it is missing, and lets only its owner enter it. */
+    public static void makePrivateDirectory(Path directory) throws ExitException {
+        try {
+            makeDirectory(directory.toAbsolutePath());
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException e) {
+            throw ExitException.config("cannot write " + directory + ": " + IoErrors.text(e));
+        }
+    }
+
     public static boolean has(Path file, String text) throws ExitException {
         return Files.isReadable(file) && readUtf8(file).equals(text);
     }
