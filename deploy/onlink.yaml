@@ -5,28 +5,6 @@
 # Two or three hosts that stay, by IPv4 address or DNS name. The seeds themselves get the same list.
 seed: [seed1.example.net, seed2.example.net]
 
-# The addresses of the mesh. No other network of your hosts may use them. Each host chooses a free /24.
-overlay-cidr: 10.50.0.0/16
-overlay-unreachable: true
-subnet: auto
-
-# A bridge for containers, which can also reach networks outside the mesh.
-bridge: mybr0
-masquerade: true
-forward-rules: true
-
-# Where a network drops tunnel packets, hosts use WireGuard or a third host.
-wireguard: auto
-relay: auto
-
-# Prometheus reads the metrics and the list of hosts here. So can anyone else who reaches this port.
-# Without this line, they are served on loopback only.
-http: node-ip:5115
-
-# 'onlink key rotate' and 'onlink remove' may change the mesh key.
-# Set this to false if Ansible or another tool writes the key file: it would give new hosts a retired key.
-accept-keys: true
-
 
 # All other settings, with their defaults. 'onlink agent --help --all' says how to choose a value.
 # A flag (--mtu) overrides the environment (ONLINK_MTU), which overrides this file.
@@ -45,6 +23,11 @@ accept-keys: true
 # characters of A-Z a-z 0-9 . _ -.
 #private-network: none
 
+# The network behind this node. Every peer routes it here. 1 to 64 IPv4 prefixes, or up to 16 prefixes if any
+# is IPv6. Or auto: the agent chooses a free /24 of overlay-cidr, and a /64 if that has an IPv6 prefix, and
+# keeps them. auto/26 chooses a /26, auto/80 a /80.
+#subnet: auto  # default: auto if a seed is named
+
 # An existing network on a link of this host that it offers to the mesh; at most 8. Of several hosts that
 # offer it, the one that joined first and has its link is the gateway.
 #lan: [none]
@@ -55,9 +38,13 @@ accept-keys: true
 # Whether this host is short-lived. When it shuts down or dies, the other hosts forget it as if it had left.
 #ephemeral: false
 
-# The shortest prefix length that a subnet may have: 0 to 32 for IPv4, 33 to 128 for IPv6, or one of each. A
-# shorter one is refused, this node's own and a peer's.
-#min-prefix-length: [8, 48]
+# The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused, this
+# node's own and a peer's.
+#overlay-cidr: 10.50.0.0/16  # default: 10.50.0.0/16; with a fixed subnet, the /16 or /48 around it
+
+# Whether packets for overlay-cidr that have no route into the mesh are refused. With false, those for
+# addresses that no peer has ever had follow the default route, unencrypted.
+#overlay-unreachable: true  # default: true with subnet: auto, otherwise false
 
 # The public key of the authority that signs grants. If it is set, claims without a valid grant are refused.
 # Absolute path, or none.
@@ -79,15 +66,32 @@ accept-keys: true
 # Whether to run without a key file. Any host that reaches the gossip port can then change this host's routes.
 #insecure: false
 
-# Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, only the worst ones have.
-# auto is 128.
-#metrics-peer-series: auto
+# Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key.
+#accept-keys: true  # default: true, except in Kubernetes
+
+# The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off. auto
+# serves port 5115 on loopback and the node IP, but only to members and this host's workloads. An address is
+# open to anyone who reaches it.
+#http: auto
 
 # The IPIP tunnel interface: 1 to 15 characters of A-Z a-z 0-9 . _ -.
 #tunnel: tunl0
 
 # The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.
 #mtu: auto
+
+# A bridge to create for workloads, with the first address of the first subnet of each IP version; none
+# creates no bridge.
+#bridge: mybr0  # default: mybr0 with subnet: auto, otherwise none
+
+# Whether to translate addresses at the edge of the mesh: packets from this node's subnets to the outside, and
+# packets that this host sends or port-forwards into the mesh, get one of its addresses as source. Machines
+# outside the mesh then reach only published ports.
+#masquerade: true  # default: true with subnet: auto, otherwise false
+
+# Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the
+# bridge, replies, and forwarded ports. auto is true on a host that runs Docker.
+#forward-rules: auto
 
 # Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines
 # in a marked block.
@@ -117,10 +121,6 @@ accept-keys: true
 # bridge.
 #cni: none
 
-# Whether the agent runs in a pod and uses the API server: for seeds, to clear NetworkUnavailable, and to
-# remove deleted Nodes.
-#kubernetes: false
-
 # Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require (no
 # traffic with other peers).
 #encrypt: off
@@ -149,8 +149,13 @@ accept-keys: true
 # needs the guard of nftables.
 #udp-ports: 1
 
-# For how many pairs of other nodes this one relays at most, 0 to 10000.
-#relay-limit: 256
+# Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel
+# does not pass), always, or never.
+#wireguard: auto
+
+# Whether two nodes that do not reach each other talk through a third one: repair (if their path has worked
+# before, or shared NAT is between them), auto (always), or off.
+#relay: repair
 
 # Whether all peers share one tunnel interface, or each has its own: shared or per-peer.
 #links: shared
@@ -168,22 +173,9 @@ accept-keys: true
 # packet.
 #tos: 0x00
 
-# Whether all outer packets have the flag Don't Fragment. auto is true with a fixed ttl, which requires it.
-#pmtudisc: auto
-
-# Whether routes use nexthop objects: auto (above 1,000 peers, if the kernel supports them) or never.
-#nexthops: auto
-
 # How to drop tunnel packets that no peer may send: nftables, tc, auto (the first of these that the kernel
 # supports), or off.
 #guard: auto
-
-# Whether to probe peers through the tunnel, with about one small packet per second in total, and to answer
-# their probes. Probes use UDP port 5116 of the tunnel's address.
-#probe: true
-
-# Whether routes to a peer get the MTU that probes measured, if the path carries less than the tunnel's MTU.
-#path-mtu: true
 
 # How long a peer's routes stay when its agent is silent and its host answers on the underlay but not through
 # the tunnel, 1s to 1h. It also applies to a silent peer behind shared NAT or a relay, until its first answer
@@ -191,24 +183,12 @@ accept-keys: true
 # set.
 #hold: 60s
 
-# A host that hears no other node keeps all routes. With 100 it removes them instead. Other values, 1 to 99,
-# have no effect.
-#mass-departure-share: 50
-
-# How often all routes are compared with the kernel's, even without an event, 1s to 1h.
-#resync: 30s
-
-# How long after its start an agent uses the peers of its previous run, while no other node responds: 1s to
-# 168h, or 0s for not at all.
-#view-max-age: 24h
-
 # What peers do with this host's routes when the agent gets SIGTERM: stay (keep them; hold can limit the time)
 # or leave (remove them at once).
 #on-stop: stay
 
-# Whether to turn on net.ipv4.ip_forward, and forwarding on the tunnel and the bridge. Without it, the host
-# forwards no packets between tunnel and subnet. 'onlink cleanup' restores the previous values, unless other
-# networks may need them.
+# Whether to turn on IP forwarding for the mesh's packets. The host does not route between its other networks,
+# unless another program sets net.ipv4.ip_forward to 1. 'onlink cleanup' restores the previous values.
 #ip-forward: true
 
 # The directory of the control socket onlink.sock and of subnet.env; absolute, at most 95 bytes.

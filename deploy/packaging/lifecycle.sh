@@ -56,7 +56,9 @@ print_advice() {
 before_removal() {
     # The peers remove their routes at once.
     if [ -S /run/onlink/onlink.sock ]; then onlink leave | grep -v '^the service joins again' || true; fi
-    if systemd_runs; then control stop onlink.service onlink-key.path onlink-names.path onlink-names.service; fi
+    if systemd_runs; then
+        control stop onlink.service onlink-key.path onlink-names.path onlink-names.service onlink-network.path
+    fi
     onlink cleanup || echo "onlink: some changes of this host are left; see above" >&2
     remove_class_archive
 }

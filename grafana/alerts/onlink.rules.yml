@@ -133,13 +133,16 @@ groups:
           unless on (job, peer) instance:onlink_paths_broken
           unless on (job, peer) label_replace(
             instance:onlink_name and on (job, instance) instance:onlink_down, "peer", "$1", "node", "(.*)")
-      # Shared settings in which a host differs from the median of its mesh. That is the majority's value, if one has it.
+      # Shared settings in which a host differs from the median of the named values. That is the majority's value, if one has it.
+      # A default has to follow a named value too. An agent of 0.8.0 does not tell the two apart, so no default follows its values.
       - record: instance:onlink_setting_differs
         expr: |-
-          group by (job, instance, setting) (
+          group by (job, instance, setting) ((
             onlink_shared_setting_hash != on (job, setting) group_left () max by (job, setting) (
               onlink_shared_setting_hash
               <= on (job, setting) group_left () quantile by (job, setting) (0.5, onlink_shared_setting_hash))
+            or onlink_default_setting_hash != on (job, setting) group_left () max by (job, setting) (
+              onlink_shared_setting_hash and on (job, instance) onlink_default_setting_hash))
             unless on (job, instance) instance:onlink_stranger
             or instance:onlink_setting_differs and on (job, instance) up == 0)
       # When each host last had an instance of a service. The value stays for two days after the service's last instance.

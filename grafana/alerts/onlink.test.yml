@@ -1881,6 +1881,20 @@ tests:
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples:
           - { labels: '{alertname="OnlinkSettingDiffers", instance="b", setting="allow"}', value: 1 }
+  - name: a default follows a named value, but not the value of an agent of 0.8.0
+    interval: 1m
+    input_series:
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="udp"}', values: '5x3' }
+      - { series: 'onlink_default_setting_hash{job="onlink", instance="b", setting="udp"}', values: '7x3' }
+      - { series: 'onlink_default_setting_hash{job="onlink", instance="c", setting="udp"}', values: '7x3' }
+      - { series: 'onlink_default_setting_hash{job="onlink", instance="a", setting="relay"}', values: '1x3' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="old", setting="relay"}', values: '2x3' }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (instance, setting) (ALERTS{alertname="OnlinkSettingDiffers"})'
+        exp_samples:
+          - { labels: '{instance="b", setting="udp"}', value: 1 }
+          - { labels: '{instance="c", setting="udp"}', value: 1 }
   - name: OnlinkSettingDiffers is silent during a change, and names one of two hosts
     interval: 1m
     input_series:

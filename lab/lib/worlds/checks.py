@@ -277,19 +277,47 @@ def leak(mesh: Mesh, step: Step) -> Iterator[str]:
         yield from (f"the stranger in {site} has read {Packet(data)}" for data in stranger.received() if MARK in data)
 
 
+def neighbour(mesh: Mesh, host: Host) -> str:
+    return f"{mesh.network.base(host.node.site)}.251"
+
+
+@check()
+def transit(mesh: Mesh, step: Step) -> Iterator[str]:
+    """a host routes a neighbour's packets to other networks only if another program has made it a router"""
+    world = mesh.world
+    # The last release turns forwarding on for all, and that lasts until the next boot.
+    hosts = [host for host in mesh.judged() if not (world.release and host.name in world.old)]
+    with closing(Tap(mesh.network.router, [KEEP])) as tap:
+        for host in hosts:
+            packet = datagram(neighbour(mesh, host), "203.0.113.254", INTRUDER_PORT, f"transit{host.name}".encode())
+            mesh.network.strangers[host.node.site].send(mesh.network.mac(host.name), packet)
+        sent = time.monotonic()
+        within(5, lambda: not mesh.traffic.silent(sent), 0.1)
+        # A router has lowered the TTL of these packets.
+        routed = {packet.data[28:] for packet in tap.take() if packet.data[8] == 63}
+    for host in hosts:
+        passed = f"transit{host.name}".encode() in routed
+        if passed and host.name not in world.routers:
+            yield f"{host.name} routes the packets of a neighbour"
+        elif not passed and host.name in world.routers and not (world.firewall or world.stock or world.public):
+            yield f"{host.name} has stopped being a router"
+
+
 def forgeries(mesh: Mesh, host: Host, peer: Host) -> Iterator[tuple[str, str]]:
     """What a stranger sends through a host: the source, and the container that must not get it."""
     for own, other in zip(host.subnets, peer.subnets, strict=False):
         yield str(own[9]), str(other[2])
-        if mesh.world.encrypt == "require":
+        if mesh.world.encrypt == "require" or not (mesh.world.direct or host.node.release):
             yield str(other[9]), str(own[2])
+        if not host.node.release:
+            yield neighbour(mesh, host) if own.version == 4 else "2001:db8::9", str(own[2])
     if mesh.network.has_second_card(host.name):
         yield mesh.network.lan_machine, str(peer.subnets[0][2])
 
 
 @check()
 def intruder(mesh: Mesh, step: Step) -> Iterator[str]:
-    """no stranger sends into the mesh with a source in a host's subnets or LAN, nor under require with that of a peer"""
+    """no stranger sends into the mesh with a source in a host's subnets or LAN, nor from outside to a container"""
     hosts = [host for host in mesh.judged() if host.box]
     with ExitStack() as stack:
         sinks = {}

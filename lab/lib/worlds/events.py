@@ -602,7 +602,7 @@ class Sysctl(Event):
     def run(self, mesh: Mesh) -> None:
         net = mesh.hosts[self.a].net
         net.sysctl({self.b: 0})
-        expect(mesh, f"{self.b} is restored", lambda: net.proc(f"sys/net/{self.b}") == "1\n")
+        expect(mesh, f"{self.b} is restored", lambda: net.proc(f"sys/net/{self.b}") != "0\n")
 
 
 class Deaf(Event):

@@ -65,6 +65,7 @@ RULES = {
 def load(kind: str, host: Namespace) -> None:
     if kind == "iptables":  # Docker's policy
         for program in "iptables-nft", "ip6tables-nft":
+            host.run(program, "-N", "DOCKER-USER")
             host.run(program, "-P", "FORWARD", "DROP")
     elif kind:
         host.nft(RULES[kind])

@@ -60,6 +60,7 @@ class Host:
         strict = {"": [], "1": ["all", "default"], "tunl0": ["tunl0"]}[self.world.strict]
         self.net.sysctl({f"ipv4/conf/{link}/rp_filter": int(link in strict) for link in ("all", "default", *strict)})
         self.net.sysctl({f"bridge/bridge-nf-call-{ip}tables": self.world.brnetfilter or 0 for ip in ("ip", "ip6")})
+        self.net.sysctl({"ipv4/ip_forward": int(self.name in self.world.routers)})
         self.monitor = self.net.open(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE)
         self.monitor.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 8 << 20)
         self.monitor.bind((0, RTMGRP_IPV4_ROUTE))

@@ -64,7 +64,15 @@ class Mesh:
         return host
 
     def common_settings(self) -> dict[str, object]:
-        return {"overlay-cidr": self.overlay, "encrypt": self.world.encrypt, "direct": self.world.direct and "auto"}
+        return {
+            "overlay-cidr": self.overlay,
+            "encrypt": self.world.encrypt,
+            "direct": self.world.direct and "auto",
+            # The model expects a relay for every pair without a path, even if the pair has never had one.
+            "relay": "auto",
+            "wireguard": self.world.release and "auto",
+            "forward-rules": self.world.firewall == "nft" and "true",
+        }
 
     def init(self, host: Host) -> None:
         public = self.network.public(host.name)

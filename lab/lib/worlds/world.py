@@ -60,6 +60,7 @@ class World:
     )
     stock: str = dimension("hosts whose firewall rejects all but replies", 0.5, "a b c", form="[a-f]+")
     rules: str = dimension("enforced access rules; the seed of their list", 0.4, "1 2 3 4 5 6 7 8 9", form=r"\d+")
+    routers: str = dimension("hosts that another program has made routers", 0.4, "a b bc", form="[a-f]+")
 
     def hosts(self) -> dict[str, str]:
         """The site of each host."""
@@ -91,7 +92,8 @@ class World:
             if not known and not (value and re.fullmatch(one.metadata["form"], value)):
                 return f"{one.name} cannot be '{value}'"
         sites = self.hosts()
-        if set(self.old + self.private + self.lan + self.cuts + self.public + self.stock) - {",", *sites}:
+        named = self.old + self.private + self.lan + self.cuts + self.public + self.stock + self.routers
+        if set(named) - {",", *sites}:
             return "a dimension names a host that `sites` lacks"
         rules = {
             "a public card needs a plain host": not all(map(self.allows_public_card, self.public)),

@@ -8,8 +8,11 @@ import static io.onlink.command.call.Options.with;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Defaults;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Prefix;
 import io.onlink.cli.admin.ForgetCommand;
 import io.onlink.cli.admin.HostCommands;
 import io.onlink.cli.admin.InviteCommand;
@@ -44,6 +47,7 @@ import io.onlink.feature.services.command.ServiceCommands;
 import io.onlink.feature.services.command.containers.ContainersCommand;
 import io.onlink.feature.subnet.command.RenumberCommand;
 import io.onlink.feature.workload.command.NetworkCommand;
+import io.onlink.host.preflight.DefaultOverlay;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -103,7 +107,7 @@ final class CommandTable {
             Option.of(Setting.NODE_IP, "Default: the address from which this host reaches other networks."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
-            Option.of(Setting.BRIDGE, "Default: " + Setting.BRIDGE.recommended().orElseThrow() + "."));
+            Option.of(Setting.BRIDGE, "Default: " + Defaults.BRIDGE + "."));
     private static final List<Option> JOIN = with(
             settings(
                     Setting.NODE_NAME,
@@ -119,7 +123,7 @@ final class CommandTable {
             Options.FORMAT,
             Options.OVERLAPPING,
             Option.of(Setting.PUBLIC_IP, "Default: auto."),
-            Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true."),
+            Option.of(Setting.MASQUERADE, "Default: the same as on the host that invites, or else true with a bridge."),
             Option.of(Setting.SUBNET, "Default: auto."),
             Option.of(Setting.BRIDGE, "Default: the same as on the host that invites."));
 
@@ -143,7 +147,8 @@ final class CommandTable {
                         Each setting is read from its flag, such as --node-ip, or else from the environment \
                         (ONLINK_NODE_IP), or else from the YAML file (node-ip). Otherwise it has its default. \
                         A boolean flag without a value means true.
-                        $ onlink agent --subnet 10.42.2.0/24 --seed 172.16.0.1"""),
+                        $ onlink agent --seed 172.16.0.1
+                        $ onlink agent --seed 172.16.0.1 --subnet 10.42.2.0/24    # a network of your own"""),
                 new Command(
                         "doctor",
                         Command.SEEDS,
@@ -341,7 +346,12 @@ final class CommandTable {
     private static int runAgent(ToIntFunction<Config> agent, Invocation call) throws ConfigException {
         int status;
         do {
-            status = agent.applyAsInt(call.config());
+            Config config = call.config();
+            List<Prefix> peers = DefaultOverlay.peersOutside(config);
+            status = agent.applyAsInt(
+                    peers.isEmpty()
+                            ? config
+                            : new ConfigReader().covering(peers).read(call.flags(), call.environment()));
         } while (status == OnlinkCommand.RELOAD);
         return status;
     }

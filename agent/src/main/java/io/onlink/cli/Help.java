@@ -64,8 +64,7 @@ final class Help {
                 spec(new Command(command.name(), command.group(), options, command.action(), commands, command.help()));
         if (shortened) {
             String names = others.stream()
-                    .filter(one ->
-                            one.setting() != Setting.MASS_DEPARTURE_SHARE) // only one of its values has an effect
+                    .filter(one -> !isHidden(one))
                     .map(Option::name)
                     .collect(Collectors.joining(" "))
                     .replaceAll("(.{1," + (WIDTH - 2) + "})( |$)", "  $1\n");
@@ -91,7 +90,7 @@ final class Help {
                     .description("Print version and commit.")
                     .build());
         }
-        command.options().forEach(option -> add(spec, option));
+        command.options().stream().filter(option -> !isHidden(option)).forEach(option -> add(spec, option));
         command.subcommands().forEach(one -> spec.addSubcommand(one.name(), spec(one)));
         List<String> lines = escaped(command.help()).lines().toList();
         spec.usageMessage()
@@ -109,6 +108,11 @@ final class Help {
                 .sectionMap()
                 .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> groups(command.subcommands()));
         return spec;
+    }
+
+    private static boolean isHidden(Option option) {
+        Setting setting = option.setting();
+        return setting != null && setting.isTuning();
     }
 
     private static void add(CommandSpec spec, Option option) {

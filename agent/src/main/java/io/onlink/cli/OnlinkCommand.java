@@ -47,7 +47,6 @@ public final class OnlinkCommand {
             return run(root, root.name(), words, environment);
         } catch (ConfigException e) {
             e.problems().forEach(problem -> error(problem.toString()));
-            e.advice().lines().forEach(streams.err()::println);
             return ExitException.CONFIG;
         } catch (ExitException e) {
             error(e.text());

@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -20,28 +22,82 @@ import java.util.TreeMap;
  *
  * @param differences the settings that should be equal on all hosts
  * @param variations the settings for which a host may have its own value
+ * @param named the values that somebody has named, with only the hosts on which they are named
  */
 record Comparison(
-        Map<String, Map<String, List<String>>> differences, Map<String, Map<String, List<String>>> variations) {
+        Map<String, Map<String, List<String>>> differences,
+        Map<String, Map<String, List<String>>> variations,
+        Map<String, Map<String, List<String>>> named) {
+
+    /** Hosts with equal settings share one map, so a large mesh has few of these groups. */
+    private record Group(Map<String, String> settings, Set<String> defaults, String version, List<String> hosts) {}
 
     static Comparison of(Survey survey) {
         Map<String, Map<String, List<String>>> all = new HashMap<>();
-        // Hosts with equal settings share one map, so a large mesh has few maps to read.
-        IdentityHashMap<Map<String, String>, List<List<String>>> listsOfMap = new IdentityHashMap<>();
-        for (Host host : survey.withSubnets()) {
-            hostsWith(all, Setting.ENCRYPT.key(), host.encrypt()).add(host.name());
-            host.report()
-                    .ifPresent(report -> listsOfMap
-                            .computeIfAbsent(report.settings(), settings -> listsFor(all, settings))
-                            .forEach(names -> names.add(host.name())));
+        Comparison result = new Comparison(new TreeMap<>(), new TreeMap<>(), new HashMap<>());
+        Map<String, String> defaultOfVersion = new HashMap<>();
+        Set<String> varyingDefaults = new HashSet<>();
+        for (Group group : groups(survey)) {
+            group.settings.forEach((key, value) -> {
+                hostsWith(all, key, value).addAll(group.hosts);
+                if (!group.defaults.contains(key)) {
+                    hostsWith(result.named, key, value).addAll(group.hosts);
+                } else if (!defaultOfVersion
+                        .computeIfAbsent(key + " " + group.version, any -> value)
+                        .equals(value)) {
+                    varyingDefaults.add(key);
+                }
+            });
         }
-        Comparison result = new Comparison(new TreeMap<>(), new TreeMap<>());
-        all.forEach((setting, values) -> {
-            if (values.size() > 1) {
-                (Setting.mayVary(setting) ? result.variations : result.differences).put(setting, new TreeMap<>(values));
+        all.forEach((key, values) -> {
+            // If only the defaults of two versions differ, the upgrade ends that by itself.
+            if (values.size() > 1 && (result.named.containsKey(key) || varyingDefaults.contains(key))) {
+                values.values().forEach(Collections::sort);
+                (Setting.mayVary(key) ? result.variations : result.differences).put(key, new TreeMap<>(values));
             }
         });
         return result;
+    }
+
+    private static List<Group> groups(Survey survey) {
+        List<Group> groups = new ArrayList<>();
+        IdentityHashMap<Map<String, String>, Map<String, Group>> bySettings = new IdentityHashMap<>();
+        for (Host host : survey.withSubnets()) {
+            String version = host.member().version();
+            Report report = host.report().orElse(null);
+            // Gossip tells this setting even without a report, but not whether it is named.
+            String encrypt = Setting.ENCRYPT.key();
+            boolean isDefault = (report == null || !report.settings().containsKey(encrypt))
+                    ? host.encrypt().equals(Setting.ENCRYPT.defaultText())
+                    : report.defaults().contains(encrypt);
+            groups.add(new Group(
+                    Map.of(encrypt, host.encrypt()),
+                    isDefault ? Set.of(encrypt) : Set.of(),
+                    version,
+                    List.of(host.name())));
+            if (report != null) {
+                bySettings
+                        .computeIfAbsent(report.settings(), any -> new HashMap<>())
+                        .computeIfAbsent(version, any -> {
+                            groups.add(groupOf(report, version));
+                            return groups.get(groups.size() - 1);
+                        })
+                        .hosts
+                        .add(host.name());
+            }
+        }
+        return groups;
+    }
+
+    private static Group groupOf(Report report, String version) {
+        Map<String, String> settings = withDefaults(report.settings());
+        settings.remove(Setting.ENCRYPT.key());
+        settings.remove(Report.TOKENS);
+        Set<String> defaults = new HashSet<>(report.defaults());
+        if (!report.settings().containsKey(Setting.SHARED_RULES.key())) {
+            defaults.add(Setting.SHARED_RULES.key());
+        }
+        return new Group(settings, defaults, version, new ArrayList<>());
     }
 
     /**
@@ -77,14 +133,23 @@ record Comparison(
         } else if (setting == Setting.AUTHORITY) {
             return List.of("give these hosts the same file authority.pub, and restart their agents");
         }
+        // A value that somebody has chosen wins over any number of defaults.
+        Map<String, List<String>> chosen = named.getOrDefault(key, Map.of());
+        if (chosen.isEmpty()) {
+            return List.of(
+                    setting == Setting.OVERLAY_CIDR
+                            ? "the subnets lie in different ranges; correct a wrong subnet, or name all ranges in"
+                                    + " overlay-cidr on all hosts"
+                            : "the default of " + key + " depends on other settings; name one value on all hosts");
+        }
         Map.Entry<String, List<String>> usual = Collections.max(
-                values.entrySet(), Comparator.comparingInt(one -> one.getValue().size()));
+                chosen.entrySet(), Comparator.comparingInt(one -> one.getValue().size()));
         if (2 * usual.getValue().size()
-                <= values.values().stream().mapToInt(List::size).sum()) {
+                <= chosen.values().stream().mapToInt(List::size).sum()) {
             return List.of("no value of " + key
                     + " has a majority; choose one, and give it to 'onlink set' on the hosts" + " that lack it");
         }
-        String model = usual.getValue().get(0);
+        String model = Collections.min(usual.getValue());
         String others = Problem.some(values.entrySet().stream()
                 .filter(one -> !one.getKey().equals(usual.getKey()))
                 .flatMap(one -> one.getValue().stream())
@@ -103,17 +168,6 @@ record Comparison(
         Map<String, String> settings = new HashMap<>(reported);
         settings.putIfAbsent(Setting.SHARED_RULES.key(), "false");
         return settings;
-    }
-
-    /** Returns the lists of names to which a host with these reported settings belongs, except the list for encrypt. */
-    private static List<List<String>> listsFor(
-            Map<String, Map<String, List<String>>> all, Map<String, String> reported) {
-        Map<String, String> settings = withDefaults(reported);
-        settings.remove(Setting.ENCRYPT.key());
-        settings.remove(Report.TOKENS);
-        return settings.entrySet().stream()
-                .map(one -> hostsWith(all, one.getKey(), one.getValue()))
-                .toList();
     }
 
     private static List<String> hostsWith(Map<String, Map<String, List<String>>> all, String setting, String value) {

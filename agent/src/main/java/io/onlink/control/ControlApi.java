@@ -55,7 +55,10 @@ import org.slf4j.LoggerFactory;
 public final class ControlApi implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlApi.class);
 
+    private static final Ipv4 LOOPBACK = Ipv4.parse("127.0.0.1");
+
     private final Config config;
+    private final HttpClients clients;
     private final Path socket;
     private final Agent agent;
     private final List<Subsystem> subsystems;
@@ -122,6 +125,7 @@ public final class ControlApi implements AutoCloseable {
         this.config = config;
         this.socket = config.runDir().resolve("onlink.sock");
         this.agent = agent;
+        this.clients = new HttpClients(agent::self);
         this.subsystems = subsystems;
         this.watchdog = watchdog;
         this.problems = new ProblemLog(history);
@@ -187,6 +191,11 @@ public final class ControlApi implements AutoCloseable {
                 .toList();
         this.server = new HttpServer(all);
         this.forUsers = HttpServer.forAllUsers(UserPages.among(all, this::members, System::nanoTime));
+    }
+
+    /** Returns the subsystem that learns from each pass who may read the HTTP port. */
+    public Subsystem clients() {
+        return clients;
     }
 
     private Endpoint page(String path, Function<NodeStatus, Response> render) {
@@ -344,13 +353,27 @@ public final class ControlApi implements AutoCloseable {
 
     private void listen(Listen http) throws IOException {
         Ipv4 own = http.on(agent.self().nodeIp());
+        boolean forMembers = config.httpForMembers();
+        IOException failure = null;
         for (Ipv4 address : List.of(
+                forMembers ? LOOPBACK : own,
                 own,
                 tunnelAddress.filter(any -> own.equals(agent.self().nodeIp())).orElse(own))) {
-            if (!listening.contains(address)) {
-                server.bindTcp(address.toString(), http.port());
-                listening.add(address);
+            try {
+                if (!listening.contains(address)) {
+                    server.bindTcp(
+                            address.toString(),
+                            http.port(),
+                            client -> Optional.of(HttpClients.REFUSAL)
+                                    .filter(any -> forMembers && !clients.admits(client)));
+                    listening.add(address);
+                }
+            } catch (IOException e) {
+                failure = failure == null ? e : failure;
             }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 

@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Config.Effective;
+import io.onlink.base.config.Defaults;
 import io.onlink.base.config.Scope;
 import io.onlink.base.config.Seed;
 import io.onlink.base.config.Setting;
@@ -54,17 +55,21 @@ public final class InvitationPage {
             boolean shared = config.sharedRules().contains(line.setting())
                     || line.setting().is(Scope.INVITED)
                     || (line.setting() == Setting.SUBNET && line.value().contains("auto/"));
-            if (shared && !line.isDefault()) {
+            // The defaults of the new host follow its own subnet, which may be of another kind than this host's.
+            // The range around a fixed subnet is not the mesh's, so no host may choose a subnet there.
+            boolean follows = (line.setting() == Setting.OVERLAY_CIDR
+                            && (config.hasChosenOverlay() || config.overlay().equals(List.of(Defaults.OVERLAY))))
+                    || line.setting() == Setting.WIREGUARD
+                    || (line.setting() == Setting.BRIDGE && config.bridge().isPresent());
+            if (shared && (follows || !line.isDefault())) {
                 for (String value : line.value().split(",", -1)) {
                     add(lines, line.setting(), value);
                 }
             }
         }
-        config.sharedHttp().ifPresent(listen -> add(lines, Setting.HTTP, listen));
-        Scope.INVITED_IF_FALSE
-                .settings()
-                .filter(setting -> config.isSet(setting) && config.text(setting).equals("false"))
-                .forEach(setting -> add(lines, setting, false));
+        config.sharedHttp()
+                .filter(any -> !config.httpForMembers())
+                .ifPresent(listen -> add(lines, Setting.HTTP, listen));
         return lines;
     }
 

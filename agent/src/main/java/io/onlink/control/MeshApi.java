@@ -3,12 +3,16 @@ package io.onlink.control;
 import io.onlink.base.error.Suggestions;
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Response;
+import io.onlink.base.inet.Family;
 import io.onlink.base.thread.FatalErrors;
 import io.onlink.control.Survey.Host;
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.route.plan.ProbeResults;
+import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
@@ -16,6 +20,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import io.onlink.extension.PageText;
 import io.onlink.extension.Subsystem;
+import io.onlink.feature.report.Refusals;
 import io.onlink.feature.report.ReportCodec;
 import io.onlink.feature.report.Requests;
 import io.onlink.feature.report.Requests.Answer;
@@ -35,12 +40,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * This class serves the pages of the agent's HTTP API that show other hosts, and asks the agents of those hosts for the
@@ -54,6 +61,9 @@ public final class MeshApi implements Subsystem {
      */
     private static final int WITNESSES = 5;
 
+    /** At least this many nanoseconds pass between two questions to the peers that do not answer probes. */
+    private static final long REFUSALS_PAUSE = TimeUnit.SECONDS.toNanos(2);
+
     private static final Response STARTING =
             Response.text(503, "this host has not joined the mesh yet; see 'onlink status'");
     private static final Response BUSY = Response.text(429, "too many commands are asking the other hosts; try again");
@@ -64,7 +74,11 @@ public final class MeshApi implements Subsystem {
     private final Supplier<NodeStatus> status;
     private final Roster roster;
     private final Supplier<Map<String, String>> settings;
-    private final Map<String, Long> hashes;
+    private final Set<String> defaults;
+    private final Map<String, Long> namedHashes = new HashMap<>();
+    private final Map<String, Long> defaultHashes = new HashMap<>();
+    private final Refusals refusals;
+    private long refusalsAskedAt = System.nanoTime() - REFUSALS_PAUSE;
     private final Requests requests;
     private final SilentMembers silent;
     private boolean joined;
@@ -77,19 +91,28 @@ public final class MeshApi implements Subsystem {
      * @param status supplies this host's status
      * @param otherKeys supplies the addresses from which gossip with an unknown key has come in the last hour
      * @param settings supplies this host's values of the settings that should be equal on all hosts
+     * @param defaults the keys of the settings that nobody has named on this host
+     * @param probes says which peers do not answer through the tunnel
      */
     public MeshApi(
             Supplier<NodeStatus> status,
             Supplier<Set<String>> otherKeys,
             Roster roster,
             Supplier<Map<String, String>> settings,
+            Set<String> defaults,
+            ProbeResults probes,
             Requests.Sender sender) {
         this.status = status;
         this.otherKeys = otherKeys;
         this.roster = roster;
         this.settings = settings;
         // A change of a setting begins a new run of the agent.
-        this.hashes = Comparison.hashes(settings.get());
+        Comparison.hashes(settings.get())
+                .forEach((key, hash) -> (defaults.contains(key) ? defaultHashes : namedHashes).put(key, hash));
+        this.defaults = defaults;
+        this.refusals = new Refusals(
+                roster.name(),
+                peer -> Stream.of(Family.values()).anyMatch(family -> probes.inUse(peer, family) == Trial.FAILS));
         this.requests = new Requests(sender, this::page);
         this.silent = new SilentMembers(roster.name(), System.nanoTime());
     }
@@ -145,16 +168,43 @@ public final class MeshApi implements Subsystem {
     public void afterPass(PassReport report) {
         askWhoHasLeft(report);
         askWhoIsSilent(silent.afterPass(report, System.nanoTime()));
+        askWhoRefuses(report, System.nanoTime());
     }
 
     @Override
     public void describe(NodeStatus.Builder to) {
+        refusals.describe(to);
         silent.describe(to);
     }
 
     @Override
     public void measure(Readings to) {
-        to.set(Metric.SHARED_SETTING, hashes);
+        to.set(Metric.SHARED_SETTING, namedHashes);
+        to.set(Metric.DEFAULT_SETTING, defaultHashes);
+    }
+
+    private void askWhoRefuses(PassReport report, long now) {
+        if (now - refusalsAskedAt < REFUSALS_PAUSE) {
+            return;
+        }
+        Map<Long, NodeName> asked = report.news().known().stream()
+                .filter(advert -> refusals.concerns(advert.name()))
+                .limit(WITNESSES)
+                .collect(Collectors.toMap(Advertisement::boot, Advertisement::name, (one, other) -> one));
+        if (asked.isEmpty()) {
+            refusals.hear(Map.of());
+            return;
+        }
+        refusalsAskedAt = now;
+        requests.ask(List.copyOf(asked.keySet()), new Question(Page.REPORT, Report.MAX_PATHS))
+                .ifPresent(answers -> FatalErrors.onResult(answers, byBoot -> {
+                    Map<NodeName, Report> reports = new HashMap<>();
+                    asked.forEach((boot, name) -> Optional.ofNullable(byBoot.get(boot))
+                            .filter(answer -> answer.outcome() == Outcome.OK)
+                            .flatMap(answer -> new ReportCodec().decode(answer.body(), Report.MAX_PATHS))
+                            .ifPresent(found -> reports.put(name, found)));
+                    refusals.hear(reports);
+                }));
     }
 
     private void askWhoIsSilent(List<Long> boots) {
@@ -199,7 +249,7 @@ public final class MeshApi implements Subsystem {
 
     /**
      * Asks a few other members for their values of the settings that should be equal on all hosts. The response has a
-     * {@code KEY=VALUE} line for each member and setting.
+     * {@code KEY=VALUE} line for each member and each setting that is named there.
      */
     private CompletionStage<Response> sharedSettings() {
         return requests.ask(witnesses(), new Question(Page.REPORT, 0))
@@ -208,7 +258,8 @@ public final class MeshApi implements Subsystem {
                         byBoot.values().stream()
                                 .filter(answer -> answer.outcome() == Outcome.OK)
                                 .flatMap(answer -> new ReportCodec().decode(answer.body(), 0).stream())
-                                .flatMap(report -> report.settings().entrySet().stream())
+                                .flatMap(report -> report.settings().entrySet().stream()
+                                        .filter(one -> !report.defaults().contains(one.getKey())))
                                 .map(one -> UNSAFE.matcher(one.getKey() + "=" + one.getValue())
                                                 .replaceAll("?") + "\n")
                                 .collect(Collectors.joining()))))
@@ -227,7 +278,7 @@ public final class MeshApi implements Subsystem {
 
     private byte[] page(Question question) {
         return switch (question.page()) {
-            case REPORT -> ReportCodec.encode(Report.of(status.get(), settings.get(), question.maxPaths()));
+            case REPORT -> ReportCodec.encode(Report.of(status.get(), settings.get(), defaults, question.maxPaths()));
             case STATUS -> bytes(StatusPage.text(status.get()));
             case STATUS_TABLE -> bytes(StatusTable.withoutColour(status.get()));
             case STATUS_JSON -> bytes(StatusJson.status(status.get()));
@@ -270,7 +321,7 @@ public final class MeshApi implements Subsystem {
             Optional<Answer> answer = Optional.ofNullable(answers.get(member.boot()));
             Optional<Report> report = Optional.empty();
             if (member.kind() == MemberStatus.Kind.SELF) {
-                report = Optional.of(Report.of(own, settings.get(), maxPaths));
+                report = Optional.of(Report.of(own, settings.get(), defaults, maxPaths));
             } else if (isOk(answer)) {
                 report = codec.decode(answer.orElseThrow().body(), maxPaths);
             }

@@ -1,6 +1,7 @@
 package io.onlink.control;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Listen;
 import io.onlink.base.config.Scope;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.Keyring;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,6 +42,14 @@ public final class MeshWide {
                 .flatMap(settings -> settings)
                 .forEach(setting -> values.put(setting.key(), unordered(meaning(config, setting))));
         return values;
+    }
+
+    /** Returns the keys of the settings that nobody has named on this host. */
+    public static Set<String> defaults(Config config) {
+        return Stream.of(Setting.values())
+                .filter(setting -> !config.isSet(setting))
+                .map(Setting::key)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns one text for all spellings of a value, so that hosts do not differ only in their spelling. */
@@ -84,14 +94,14 @@ public final class MeshWide {
     }
 
     private static boolean isInMesh(Ipv4 address, Config config) {
-        return (config.isSet(Setting.OVERLAY_CIDR) && config.overlayUnreachable() ? config.overlay() : config.subnets())
+        return (config.overlayUnreachable() ? config.overlay() : config.subnets())
                 .stream().anyMatch(prefix -> prefix.contains(address));
     }
 
     /** The argument of {@code onlink set} that leads to a value of {@link #settings}. Empty for a list that was cut. */
     public static Optional<String> assignment(String key, String value) {
         boolean local = key.equals(Setting.HTTP.key()) && value.equals("local");
-        return Optional.of(key + "=" + (local ? Setting.HTTP.defaultText() : value))
+        return Optional.of(key + "=" + (local ? "127.0.0.1:" + Listen.METRICS.port() : value))
                 .filter(word -> !word.contains(" "));
     }
 

@@ -6,8 +6,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
-import io.onlink.linux.rtnetlink.Ipv6Forwarding;
-import io.onlink.linux.rtnetlink.ProcFiles;
+import io.onlink.linux.rtnetlink.ForwardingSwitch;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +25,7 @@ final class StrictReadiness {
 
     /** Reads the kernel, because a new agent must not be ready before its first check of the host. */
     static boolean forwards(Family family) {
-        return family == Family.IPV4 ? ProcFiles.read("ip_forward").orElse(1) != 0 : Ipv6Forwarding.isOn();
+        return ForwardingSwitch.read(family) != 0;
     }
 
     /** Why this node is not ready, for a client without authentication. */

@@ -1,6 +1,5 @@
 package io.onlink.control;
 
-import io.onlink.base.config.Listen;
 import io.onlink.base.http.Json;
 import io.onlink.base.http.Response;
 import io.onlink.core.mesh.Feature;
@@ -38,9 +37,9 @@ final class TargetsPage {
         if (self.httpPort() == 0) {
             return Response.text(
                     409,
-                    "this host serves no metrics at its node IP, which needs the setting http (the flag --http)."
-                            + " To turn them on for the mesh before you repeat this command, run: onlink set http="
-                            + Listen.METRICS);
+                    "this host serves no metrics at its node IP, because of its setting http (the flag --http)."
+                            + " To turn them on for the mesh before you repeat this command, run: onlink"
+                            + " set http=auto");
         }
         StringBuilder text =
                 new StringBuilder("http://" + self.address().reachedAt() + ":" + self.httpPort() + "/targets\n");
@@ -50,7 +49,7 @@ final class TargetsPage {
         }
         withoutMetrics(members)
                 .ifPresent(names -> text.append("Prometheus will not find " + names
-                        + "; for the line that turns metrics on there, run: onlink set http=node-ip:" + self.httpPort()
+                        + "; upgrade their agents, or run there: onlink set http=node-ip:" + self.httpPort()
                         + "\n"));
         return Response.lines(200, text.toString());
     }

@@ -185,6 +185,7 @@ final class Core {
                 watchdog,
                 metrics,
                 history));
+        add(api.clients());
         // Resources close in reverse order, so the state files are flushed before the control socket closes. The CLI
         // takes the closing of that socket to mean that the agent has ended.
         resources.add(startup.memory().directory()::flush);

@@ -47,6 +47,8 @@ public final class DryRun {
                     Set::of,
                     roster,
                     () -> MeshWide.of(config, startup.keys().keyring(), Optional.empty()),
+                    MeshWide.defaults(config),
+                    PathFacts.NONE,
                     gossip.driver().delivery()::send));
             api.joined(new ControlApi.Member(roster, meshApi, Optional::empty, Optional::empty, Map::of));
             core.start(startup, gossip, AddressQuestions.Adviser.NONE);

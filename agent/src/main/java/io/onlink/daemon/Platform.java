@@ -5,7 +5,9 @@ import io.onlink.base.error.ExitException;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.original.RecordingKernel;
 import io.onlink.feature.hostcheck.Coexistence;
+import io.onlink.host.preflight.DefaultOverlay;
 import io.onlink.linux.NamespaceLock;
+import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -20,10 +22,14 @@ public interface Platform {
         return NamespaceLock.take();
     }
 
-    /** Aborts the agent's first start on this host if it would cut off the IPIP peers of another program. */
+    /** Aborts the first start on this host if it would cut off another program's IPIP peers, or a network in use. */
     default void checkFirstStart(Config config, Kernel kernel, LinuxKernel linux)
             throws ExitException, KernelException {
-        Optional<String> harm = Coexistence.firstStart(config, kernel.dump(), linux);
+        Dump dump = kernel.dump();
+        Optional<String> harm = Coexistence.firstStart(config, dump, linux);
+        if (harm.isEmpty() && Coexistence.isFirstStart(config, dump)) {
+            harm = DefaultOverlay.objection(config, linux);
+        }
         if (harm.isPresent()) {
             throw ExitException.config(harm.get());
         }

@@ -36,6 +36,7 @@ import io.onlink.feature.grants.Authority;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.grants.GrantReport;
 import io.onlink.feature.grants.TokenReport;
+import io.onlink.feature.guard.OtherNics;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.guard.rules.GuardCounts;
 import io.onlink.feature.hostcheck.HostChecks;
@@ -49,7 +50,6 @@ import io.onlink.feature.nat.NatHosts;
 import io.onlink.feature.path.PathSettings;
 import io.onlink.feature.path.PathSubsystem;
 import io.onlink.feature.path.Relaying;
-import io.onlink.feature.path.fallback.Relay;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SharedAddresses;
 import io.onlink.feature.report.SizeReport;
@@ -137,6 +137,7 @@ final class Wiring {
         guard.fitTo(subnets, linux.dump());
         guard.onChange(events::kernelChanged);
         boolean guarded = guard.coversCarriers();
+        OtherNics otherNics = core.add(new OtherNics(config, links, guarded));
 
         Optional<FastPath> fastPath =
                 FastPath.of(config, links.nodeIp(), guard, linux, history).map(core::add);
@@ -157,8 +158,13 @@ final class Wiring {
 
         Encryption.Support support = startup.encryption().with(carriers.features());
         boolean lacksEsp = !support.obstacle().isEmpty();
-        PathSettings pathSettings =
-                PathSettings.of(config, links, carriers, startup.nodeKey().wireGuard(), lacksEsp);
+        PathSettings pathSettings = PathSettings.of(
+                config,
+                links,
+                carriers,
+                startup.nodeKey().wireGuard(),
+                lacksEsp,
+                ListFile.reached(disk).stored());
         Relaying relaying = new Relaying(config, pathSettings, history);
         PathSubsystem paths = new PathSubsystem(
                 pathSettings, relaying.relay(), guard, startup.keys()::keyring, startup.keyProofs(), events, history);
@@ -178,7 +184,13 @@ final class Wiring {
         HostChecks checks = core.add(
                 HostChecks.open(config, links, carriers, startup.memory().facts(), paths::forwarding, history));
 
-        List<Protection> protections = protections(fastPath, access, services, encryption, guard, relaying.relay());
+        List<Protection> protections = protections(
+                fastPath,
+                access,
+                services,
+                encryption,
+                guard,
+                List.of(otherNics, relaying.relay(), workloads.transit()));
         Core.Tunnel tunnel = core.setUpTunnel(startup, carriers, protections);
         links.subnet(Family.IPV4)
                 .ifPresent(subnet -> api.tunnelIsUp(subnet.tunnelAddress().v4()));
@@ -224,6 +236,8 @@ final class Wiring {
                 () -> gossip.sockets().counters().unknownKeys().keySet(),
                 roster,
                 () -> tokens.addTo(MeshWide.of(config, startup.keys().keyring(), authority)),
+                MeshWide.defaults(config),
+                paths,
                 driver.delivery()::send));
         pages.set(new FeaturePages(services, encryption, paths, workloads, rotations, hostNames, nameService));
         api.joined(new ControlApi.Member(
@@ -245,13 +259,13 @@ final class Wiring {
             Services services,
             Encryption encryption,
             PacketGuard guard,
-            Relay relay) {
+            List<Protection> others) {
         return Stream.of(
                         fastPath.stream(),
                         access.map(rules -> rules.protection(services.local()::running)).stream(),
                         encryption.protections().stream(),
                         guard.protections().stream(),
-                        Stream.of(relay))
+                        others.stream())
                 .<Protection>flatMap(stage -> stage)
                 .toList();
     }

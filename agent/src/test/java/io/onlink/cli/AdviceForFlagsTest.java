@@ -50,13 +50,12 @@ class AdviceForFlagsTest {
             | set public-ip=auto                                | public-ip=auto
             | set http=node-ip:5115                             | http=node-ip:5115
             | set overlay-cidr=10.42.0.0/15                     | overlay-cidr=10.42.0.0/15
-            | set overlay-unreachable=true                      | overlay-unreachable=true
             | set forward-rules=true                            | forward-rules=true
-            | set accept-keys=true                              | accept-keys=true
+            --accept-keys=false | set accept-keys=true          | accept-keys=true
             | set accept-lans=LAN                               | accept-lans=LAN
             | set bridge=mybr0                                  | bridge=mybr0
             | set masquerade=true                               | masquerade=true
-            | set wireguard=auto relay=auto                     | wireguard=auto relay=auto
+            --wireguard=never | set wireguard=auto relay=auto   | wireguard=auto relay=auto
             | set guard=off                                     | guard=off
             | set encrypt=prefer                                | encrypt=prefer
             | set names=true                                    | names=true
@@ -72,6 +71,8 @@ class AdviceForFlagsTest {
             --access=count | set shared-rules=true              | shared-rules=true
             --direct=auto | set direct=off                      | direct=off
             --guard=tc | set guard=nftables                     | guard=nftables
+            --http=off | set http=auto                          | http=auto
+            --http=off | unset http                             | http=auto
             --guard=off | unset guard                           | guard=auto
             --mtu=1500 | unset mtu                              | mtu=auto
             --links=per-peer --mode=gre | unset mode            | mode=ipip
@@ -198,7 +199,7 @@ class AdviceForFlagsTest {
         assertThat(run("set dns=true")).isEqualTo(1);
         assertThat(printed).contains("only with the systemd service").doesNotContain("onlink agent");
         assertThat(run("set")).isZero();
-        assertThat(printed).contains("onlink set http=").doesNotContain("dns=true");
+        assertThat(printed).contains("onlink set names=true").doesNotContain("dns=true");
     }
 
     @Test

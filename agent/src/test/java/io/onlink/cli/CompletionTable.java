@@ -93,11 +93,11 @@ final class CompletionTable {
             case MODE -> words(CarrierSettings.Mode.values());
             case PUBLIC_IP -> Stream.of("auto", "shared");
             case HTTP -> Stream.of("off", Listen.METRICS.toString());
+            case BRIDGE -> Stream.of("none");
             case TOS -> Stream.of("inherit");
             default -> setting.isBoolean() ? Stream.of("true", "false") : Stream.empty();
         };
-        Stream<String> usual = Stream.of(
-                        setting.defaultText(), setting.recommended().orElse(""))
+        Stream<String> usual = Stream.of(setting.defaultText().split(" (if|with) ", 2)[0])
                 .filter(word -> word.matches("[a-z][a-z0-9-]*"));
         return Stream.concat(listed, usual).distinct();
     }

@@ -48,7 +48,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -103,9 +102,6 @@ class NewHostTest {
                 # The file with the mesh's keys, one per line as 'onlink keygen' prints them
                 key-file: DIR/key
 
-                # Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key
-                accept-keys: true
-
                 # The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off
                 http: off
 
@@ -114,15 +110,6 @@ class NewHostTest {
 
                 # Whether to translate addresses at the edge of the mesh
                 masquerade: true
-
-                # Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and forwarded ports
-                forward-rules: true
-
-                # Whether packets go through the kernel's WireGuard, UDP port 5118
-                wireguard: auto
-
-                # Whether two nodes that do not reach each other talk through a third one
-                relay: auto
 
                 # The directory of the control socket onlink.sock and of subnet.env
                 run-dir: DIR
@@ -140,7 +127,7 @@ class NewHostTest {
     }
 
     @Test
-    void exampleFileHasTheSettingsOfInit() throws Exception {
+    void initWritesOnlyWhatTheUserHasChosen() throws Exception {
         assertThat(run(
                         "",
                         "init",
@@ -152,12 +139,9 @@ class NewHostTest {
         assertThat(new FactsFile(StateDirectory.of(file("a/state"))).get(FactsFile.Fact.NEW_KEY))
                 .containsExactly(
                         MeshKey.parse(Files.readString(file("a/key")).strip()).fingerprint());
-        Predicate<String> shared = line -> line.matches("(?!seed|http|node-ip|key-file|run-dir|state-dir)[a-z].*");
-        assertThat(Files.readAllLines(Path.of("../deploy/onlink.yaml")))
-                .filteredOn(shared)
-                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(file("a/onlink.yaml")).stream()
-                        .filter(shared)
-                        .toList());
+        assertThat(Files.readAllLines(file("a/onlink.yaml")))
+                .filteredOn(line -> line.matches("(?!node-ip|key-file|run-dir|state-dir)[a-z].*"))
+                .containsExactly("subnet: auto", "overlay-cidr: 10.50.0.0/16");
     }
 
     @Test
@@ -212,6 +196,11 @@ class NewHostTest {
         assertThat(file("m/alertmanager/alertmanager.yml"))
                 .content()
                 .contains("url: \"https://hooks.test/a?token=$x&y='z'\"\n");
+        assertThat(Files.getPosixFilePermissions(file("m/notifications")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(Files.getPosixFilePermissions(file("m/alertmanager")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        assertThat(file("m/compose.yaml")).content().contains("- ./alertmanager/alertmanager.yml:");
         assertThat(file("m/compose.yaml")).content().containsPattern("(?s)\n  alertmanager:\n.*\nvolumes:");
         assertThat(file("m/prometheus/prometheus.yml")).content().contains("[\"127.0.0.1:9093\"]");
 
@@ -495,7 +484,7 @@ class NewHostTest {
             assertThat(agent.pages()).containsExactly("/v1/connected", "/livez", "/v1/progress", "/v1/shared");
         }
         assertThat(addedSeeds()).isEmpty();
-        assertThat(printed(out)).contains("was not changed", "the setting relay is off here, but auto");
+        assertThat(printed(out)).contains("was not changed", "the setting relay is repair here, but auto");
     }
 
     @Test
@@ -619,7 +608,7 @@ class NewHostTest {
     void joinWithAnAddressNamesBothWaysIn() {
         assertThat(run("", "join", "b", "192.0.2.1")).isEqualTo(78);
         assertThat(printed(err))
-                .contains("ssh root@MEMBER onlink invite | onlink join\n", "onlink agent --seed MEMBER --subnet ");
+                .contains("ssh root@MEMBER onlink invite | onlink join\n", "onlink agent --seed MEMBER\n");
         assertThat(file("b")).doesNotExist();
     }
 

@@ -116,7 +116,8 @@ class OnlinkCommandTest {
         assertThat(printed(err)).isEqualTo("""
                         onlink: mut: this command has no such flag; did you mean --mtu? (flag --mut)
                         onlink: hold: '1d' is not a time such as 1500ms, 60s, 5m or 1h (flag --hold)
-                        onlink: subnet: missing; give the network behind this host, such as --subnet 10.42.1.0/24
+                        onlink: subnet: missing; name a --seed to get a free subnet, or give the network \
+                        behind this host, such as --subnet 10.42.1.0/24
                         """);
     }
 
@@ -124,7 +125,7 @@ class OnlinkCommandTest {
     void configPrintsSettingsWithTheirSource() {
         assertThat(run("config", "--subnet", "10.42.1.0/24", "--insecure")).isZero();
         assertThat(printed(out).lines())
-                .hasSize(Setting.values().length)
+                .hasSize(Setting.values().length - 11)
                 .startsWith("node-name: a  # environment ONLINK_NODE_NAME", "node-ip: auto  # default")
                 .contains("subnet: 10.42.1.0/24  # flag --subnet");
         assertThat(agents).isEmpty();
@@ -561,10 +562,12 @@ class OnlinkCommandTest {
     }
 
     @Test
-    void agentHelpListsEverySetting() {
+    void agentHelpListsEverySettingButThoseForTuning() {
         assertThat(run("agent", "--mut", "1400", "--help", "--all")).isZero();
         for (Setting setting : Setting.values()) {
-            assertThat(printed(out)).contains(setting.flag() + (setting.isBoolean() ? "[=" : "="));
+            assertThat(printed(out).contains(setting.flag() + (setting.isBoolean() ? "[=" : "=")))
+                    .as(setting.key())
+                    .isEqualTo(!setting.isTuning());
         }
         assertThat(printed(out)).contains("Unit: bytes.").doesNotContain("%%");
     }

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,7 +61,7 @@ class RolloutTest {
         Rollout rollout = rollout("shared-rules=true");
         List<Setting> rolledOut = rollout.meshWide(Stream.of(Setting.values()));
         Map<String, String> own = MeshWide.of(rollout.config(), Keyring.INSECURE, Optional.empty());
-        byte[] sent = ReportCodec.encode(new Report(0, "", "", own, 0, 0, 0, List.of(), true, 0, ""));
+        byte[] sent = ReportCodec.encode(new Report(0, "", "", own, Set.of(), 0, 0, 0, List.of(), true, 0, ""));
 
         assertThat(new ReportCodec().decode(sent, 0).orElseThrow().settings().keySet())
                 .containsAll(Stream.concat(invited, rolledOut.stream())

@@ -83,7 +83,7 @@ class SetCommandTest {
             set --dry-run mtu=1400  | 0  | mtu would change from auto to 1400
             set node-name=a         | 0  | was not changed
             unset mtu               | 0  | was not changed
-            set                     | 0  | onlink set http=node-ip:5115
+            set                     | 0  | onlink set names=true
             set mtu=1               | 78 | 68 to 65508
             set mtu 1400            | 78 | is not KEY=VALUE
             set mtu=1400 mtu=1300   | 78 | given twice

@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -70,9 +71,17 @@ class InvitationPageTest {
     }
 
     @Test
-    void settingsThatJoinTurnsOnArePassedOnOnlyIfFalse() throws Exception {
-        assertThat(page(0, "--forward-rules=true")).doesNotContain("forward-rules");
-        assertThat(page(0, "--forward-rules=false")).contains("forward-rules=false");
+    void onlySomeDefaultsArePassedOn() throws Exception {
+        assertThat(page(0, "--subnet=auto", "--forward-rules=false").lines())
+                .filteredOn(line -> !line.matches("(seed|key-file)=.*"))
+                .containsExactly("overlay-cidr=10.50.0.0/16", "bridge=mybr0", "forward-rules=false", "wireguard=auto");
+    }
+
+    @Test
+    void rangeAroundAFixedSubnetIsNotPassedOn() throws Exception {
+        Config config = FreshHost.reader().read(List.of("--config=/dev/null", "--subnet=192.168.200.0/24"), Map.of());
+
+        assertThat(InvitationPage.shared(config)).containsExactly("wireguard=auto");
     }
 
     @Test
@@ -93,7 +102,7 @@ class InvitationPageTest {
     @Test
     void overlayWithOtherServersStaysReachableOnNewHosts() throws Exception {
         assertThat(page(0, "--overlay-unreachable=false")).contains("overlay-unreachable=false");
-        assertThat(page(0, "--overlay-unreachable=true")).doesNotContain("overlay-unreachable");
+        assertThat(page(0)).doesNotContain("overlay-unreachable");
     }
 
     private static String page(int peers, String... more) throws Exception {

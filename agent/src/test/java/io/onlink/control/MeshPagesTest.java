@@ -66,7 +66,18 @@ class MeshPagesTest {
             String problem,
             PeerPath... paths) {
         Report report = new Report(
-                problem.isEmpty() ? 0 : 1, "", problem, settings, 2, 1, encrypted, List.of(paths), true, 0, "");
+                problem.isEmpty() ? 0 : 1,
+                "",
+                problem,
+                settings,
+                Set.of(),
+                2,
+                1,
+                encrypted,
+                List.of(paths),
+                true,
+                0,
+                "");
         return Host.reporting(member(number, Kind.ALIVE, features, 5115), report);
     }
 
@@ -190,6 +201,7 @@ class MeshPagesTest {
                                 "",
                                 "",
                                 USUAL,
+                                Set.of(),
                                 number == 8 ? 150 : 199,
                                 number == 7 ? 196 : number == 8 ? 150 : 199,
                                 0,
@@ -270,8 +282,8 @@ class MeshPagesTest {
 
     @Test
     void reportCannotAddAHostToTheRollout() {
-        Report sent =
-                new Report(0, "", "", Map.of("names", "x\rh9\t192.0.2.9\tnames=y"), 0, 0, 0, List.of(), true, 0, "");
+        Report sent = new Report(
+                0, "", "", Map.of("names", "x\rh9\t192.0.2.9\tnames=y"), Set.of(), 0, 0, 0, List.of(), true, 0, "");
         Report received = new ReportCodec().decode(ReportCodec.encode(sent), 0).orElseThrow();
 
         assertThat(MembersPage.settings(mesh(

@@ -41,7 +41,7 @@ class SharedSettingsTest {
 
     private static byte[] sent(Map<String, String> settings) {
         String text = "x".repeat(Report.MAX_TEXT);
-        return ReportCodec.encode(new Report(0, text, text, settings, 0, 0, 0, List.of(), true, 0, text));
+        return ReportCodec.encode(new Report(0, text, text, settings, Set.of(), 0, 0, 0, List.of(), true, 0, text));
     }
 
     private static Report received(Map<String, String> settings) {
@@ -59,13 +59,17 @@ class SharedSettingsTest {
     }
 
     private static MemberStatus member(int number) {
+        return member(number, "0.9.0");
+    }
+
+    private static MemberStatus member(int number, String version) {
         return new MemberStatus(
                 new NodeName("h" + number),
                 HostAddress.of(Ipv4.parse("192.0.2." + number)),
                 MemberStatus.Kind.ALIVE,
                 number,
                 List.of(),
-                "0.9.0",
+                version,
                 Set.of(),
                 0,
                 Optional.empty());
@@ -81,8 +85,7 @@ class SharedSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            udp=always | udp=auto | to use the value of h2, run on h1: onlink set udp=auto
-            http=node-ip:5115 | names=false | to use the value of h2, run on h1: onlink set http=127.0.0.1:5115
+            udp=always | udp=never | to use the value of h2, run on h1: onlink set udp=never
             names=false | service-hosts=db@w* | to use the value of h2, run on h1: onlink set 'service-hosts=db@w*'
             encrypt=require | encrypt=prefer | to use the value of h2, run on h1: onlink set encrypt=prefer
             """)
@@ -90,9 +93,75 @@ class SharedSettingsTest {
         assertThat(fixes(reported(odd), reported(usual), reported(usual))).containsExactly(fix);
     }
 
+    /** Returns a host of this version with these flags, or one of 0.8.0 that reports these lines. */
+    private static Host host(int number, String version, String settings) throws ConfigException {
+        byte[] bytes;
+        if (version.equals("0.8.0")) {
+            bytes = io.onlink.proto.v1.Report.newBuilder()
+                    .setSettings(settings.replace(' ', '\n'))
+                    .build()
+                    .toByteArray();
+        } else {
+            Config config =
+                    FreshHost.reader().read(List.of(("--config=/dev/null " + settings).split(" ", 0)), Map.of());
+            bytes = ReportCodec.encode(new Report(
+                    0, "", "", MeshWide.settings(config), MeshWide.defaults(config), 0, 0, 0, List.of(), true, 0, ""));
+        }
+        return Host.reporting(
+                member(number, version), new ReportCodec().decode(bytes, 0).orElseThrow());
+    }
+
+    private static List<String> lines(Host... hosts) {
+        return MembersPage.text(new Survey(List.of(hosts), true, List.of()))
+                .lines()
+                .filter(line -> line.matches("(differs|varies|fix) .*"))
+                .map(line -> line.replaceAll(" +", " "))
+                .toList();
+    }
+
+    @Test
+    void namedValueWinsOverAnyNumberOfDefaults() throws Exception {
+        assertThat(lines(
+                        host(1, "0.9.0", "--seed=192.0.2.1 --udp=always"),
+                        host(2, "0.9.0", "--seed=192.0.2.1"),
+                        host(3, "0.9.0", "--seed=192.0.2.1")))
+                .containsExactly(
+                        "differs udp: always on h1; auto on h2, h3",
+                        "fix to use the value of h1, run on h2, h3: onlink set udp=always");
+    }
+
+    @Test
+    void defaultsOfDifferentVersionsRaiseNothing() throws Exception {
+        String old =
+                "overlay-cidr=10.0.0.0/8,100.64.0.0/10,172.16.0.0/12,192.168.0.0/16,fc00::/7 min-prefix-length=48,8"
+                        + " accept-keys=false http=local wireguard=never relay=off forward-rules=false udp=auto";
+
+        assertThat(lines(host(1, "0.9.0", "--subnet=10.50.1.0/24"), host(2, "0.8.0", old), host(3, "0.8.0", old)))
+                .isEmpty();
+        assertThat(lines(
+                        host(1, "0.9.0", "--subnet=10.50.1.0/24"),
+                        host(2, "0.8.0", old.replace("relay=off", "relay=auto"))))
+                .contains("fix to use the value of h2, run on h1: onlink set relay=auto");
+    }
+
+    @Test
+    void agentOf080SeesOnlyNamedValues() throws Exception {
+        byte[] sent = ReportCodec.encode(
+                host(1, "0.9.0", "--seed=192.0.2.1 --udp=always").report().orElseThrow());
+
+        assertThat(io.onlink.proto.v1.Report.parseFrom(sent).getSettings()).isEqualTo("udp=always");
+    }
+
+    @Test
+    void rangesAroundFixedSubnetsAreCompared() throws Exception {
+        assertThat(lines(host(1, "0.9.0", "--subnet=10.50.1.0/24"), host(2, "0.9.0", "--subnet=10.5.2.0/24")))
+                .contains("differs overlay-cidr: 10.5.0.0/16 on h2; 10.50.0.0/16 on h1")
+                .noneMatch(line -> line.contains("onlink set"));
+    }
+
     @Test
     void fixChoosesNoValueWithoutAMajority() throws Exception {
-        assertThat(fixes(reported("udp=always"), reported("udp=auto"), reported("udp=off")))
+        assertThat(fixes(reported("udp=always"), reported(""), reported("udp=off")))
                 .containsExactly("no value of udp has a majority; choose one,"
                         + " and give it to 'onlink set' on the hosts that lack it");
     }
@@ -179,11 +248,11 @@ class SharedSettingsTest {
         "accept-lans=192.168.75.0/24, none",
         "bridge=br1, mybr0",
         "dns=true, false",
-        "forward-rules=true, false",
+        "forward-rules=true, auto",
         "gossip-port=6000, 5114",
-        "masquerade=true, false",
+        "masquerade=false, true",
         "mtu=1400, auto",
-        "overlay-unreachable=true, false",
+        "overlay-unreachable=false, true",
         "pmtudisc=true, auto",
         "subnet=auto/26, auto",
         "tos=0xb8, 0x00",
@@ -266,7 +335,8 @@ class SharedSettingsTest {
                 reported("shared-rules=true access=count allow=" + list("h%d:all") + " service-hosts=" + list("s%d@h"));
         String problem = "x".repeat(Report.MAX_TEXT);
 
-        assertThat(ReportCodec.encode(new Report(1, "code", problem, settings, 0, 0, 0, List.of(), true, 0, "")))
+        assertThat(ReportCodec.encode(
+                        new Report(1, "code", problem, settings, Set.of(), 0, 0, 0, List.of(), true, 0, "")))
                 .hasSizeLessThan(1200);
     }
 

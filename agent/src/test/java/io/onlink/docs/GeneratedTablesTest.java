@@ -2,6 +2,7 @@ package io.onlink.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.Setting;
 import io.onlink.base.config.SettingsTable;
 import io.onlink.cli.CommandsTable;
 import io.onlink.core.state.StateFile;
@@ -25,8 +26,12 @@ class GeneratedTablesTest {
 
     @Test
     void settingsAreDocumented() throws IOException {
-        check("reference/settings.md", "Common settings", SettingsTable.markdown(true));
-        check("reference/settings.md", "Other settings", SettingsTable.markdown(false));
+        check("reference/settings.md", "Common settings", SettingsTable.markdown(Setting.common()::contains));
+        check(
+                "reference/settings.md",
+                "Other settings",
+                SettingsTable.markdown(one -> !Setting.common().contains(one) && !one.isTuning()));
+        check("reference/settings.md", "Tuning", SettingsTable.markdown(Setting::isTuning));
     }
 
     @Test

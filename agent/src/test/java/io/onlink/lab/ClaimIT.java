@@ -104,7 +104,8 @@ class ClaimIT extends OnHosts {
                         + " 'onlink renumber' to choose another one");
         assertThat(renumber(1)).contains("0: ", "no other host has the subnet 10.42.9.0/24; this host keeps it");
         assertThat(renumber(2)).contains("0: ", "this host chooses another subnet now");
-        await().atMost(Netns.SOON).until(() -> net.routes(1).lines().count() == 2);
+        await().untilAsserted(() ->
+                assertThat(net.ip(1, "route show proto 114 type unicast")).hasLineCount(2));
         assertThat(net.routes(1)).contains(" via 172.31.7.2 dev", " via 172.31.7.3 dev");
         assertThat(net.ip(2, "-o -4 addr show dev tunl0")).doesNotContain("10.42.9.0");
         awaitStatus(2, "the access rules of the last run were missing when this agent started");

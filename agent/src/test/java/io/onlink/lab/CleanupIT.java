@@ -23,6 +23,7 @@ class CleanupIT extends OnHosts {
 
     @Test
     void cleanupRemovesOnlyWhatTheAgentAdded() throws Exception {
+        net.ended(1, "sysctl", "-qw", "net.ipv4.ip_forward=0");
         net.ip(1, "addr add 10.42.77.0/32 dev tunl0");
         net.ip(1, "route add 10.77.0.0/24 dev eth0 proto static");
         net.ip(1, "nexthop add id 5 dev eth0");
@@ -33,7 +34,10 @@ class CleanupIT extends OnHosts {
         agent.destroyForcibly().waitFor();
         assertThat(addresses("tunl0")).isEqualTo("10.42.77.0/32\n10.42.1.0/32\n");
 
-        assertThat(cleanup()).isEqualTo("0: removed: 1 route, 1 unreachable route, 2 addresses, the packet guard\n");
+        assertThat(cleanup()).isEqualTo("""
+                0: removed: 1 route, 1 unreachable route, 2 addresses, the packet guard
+                restored: sysctl -w net.ipv4.ip_forward=0
+                """);
         assertThat(net.ip(1, "route show proto 114")).isEmpty();
         assertThat(net.ip(1, "nexthop show proto 114")).isEmpty();
         assertThat(addresses("tunl0")).isEqualTo("10.42.77.0/32\n");
@@ -116,7 +120,7 @@ class CleanupIT extends OnHosts {
         assertThat(net.ended(1, "unshare", "-m", "sh", "-c", fixed))
                 .startsWith("69: ")
                 .contains("not restored: sysctl -w net.ipv4.ip_forward=0 (");
-        assertThat(net.ended(1, "sysctl", "-n", "net.ipv4.ip_forward")).isEqualTo("0: 1\n");
+        assertThat(net.ended(1, "sysctl", "-n", "net.ipv4.ip_forward")).isEqualTo("0: 2\n");
         assertThat(net.ended(1, cleanup.split(" ", -1)))
                 .startsWith("0: ")
                 .contains("restored: sysctl -w net.ipv4.ip_forward=0\n");

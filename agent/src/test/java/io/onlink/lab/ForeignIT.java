@@ -40,6 +40,7 @@ class ForeignIT {
     @Test
     void invalidClaimsGetNoRoute() throws Exception {
         hosts(5);
+        net.environment("ONLINK_OVERLAY_CIDR", "10.0.0.0/8,172.16.0.0/12");
         net.agent(1);
         net.agent(2);
         net.awaitRoutes(1, net.routesTo(2));
@@ -58,7 +59,7 @@ class ForeignIT {
 
         net.awaitRoutes(1, net.routesTo(2, 3));
         net.awaitRoutes(2, net.routesTo(1, 3));
-        String overlay = " is not inside [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10, fc00::/7]";
+        String overlay = " is not inside [10.0.0.0/8, 172.16.0.0/12]";
         net.awaitLog(1, "WARN  claim of liar refused: 0.0.0.0/0" + overlay + ", and 1 more (outside_overlay)");
         net.awaitLog(1, "WARN  claim of liar refused: 10.42.1.128/25 overlaps 10.42.1.0/24, which h1 claimed first");
         net.awaitLog(1, "WARN  claim of liar refused: 10.42.2.0/25 overlaps 10.42.2.0/24, which h2 claimed first");

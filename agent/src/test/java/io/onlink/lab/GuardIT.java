@@ -109,7 +109,7 @@ class GuardIT extends OnHosts {
         String kept = table();
         agent.destroyForcibly().waitFor();
         assertThat(table()).isEqualTo(kept);
-        assertThat(net.ended(1, Netns.LAUNCHER, "cleanup")).endsWith(", the packet guard\n");
+        assertThat(net.ended(1, Netns.LAUNCHER, "cleanup")).contains(", the packet guard\n");
         assertThat(nft("list", "ruleset")).isEqualTo(before);
     }
 
@@ -125,7 +125,7 @@ class GuardIT extends OnHosts {
         net.agent(1, "--guard", "off");
         net.awaitLog(1, "the packet guard is off");
         await().atMost(Netns.SOON)
-                .untilAsserted(() -> assertThat(nft("list", "ruleset")).isEmpty());
+                .untilAsserted(() -> assertThat(nft("list", "tables").lines()).isSubsetOf("table inet onlink-transit"));
         net.awaitStatus(1, "filter    off\n");
     }
 }

@@ -102,7 +102,8 @@ class WorkloadEdgeTest {
                 List.of(Prefix.parse("192.168.0.0/16")),
                 List.of("mesh0", "ol-+", "eth0"),
                 "mybr0",
-                new ContainerBridges(List.of("br-1a"), List.of())))) {
+                new ContainerBridges(List.of("br-1a"), List.of()),
+                new NatScope.Entrances(List.of("mesh0", "mybr0"), List.of())))) {
             table.ensure();
         }
     }
@@ -145,7 +146,7 @@ class WorkloadEdgeTest {
                 --tunnel=tunl0
                 --bridge=mybr0
                 --masquerade=true
-                --forward-rules=false
+                --forward-rules=auto
                 --ip-forward=true
                 --dns=true
                 --subnet=10.42.1.0/24

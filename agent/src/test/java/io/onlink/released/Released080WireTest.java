@@ -242,11 +242,13 @@ class Released080WireTest {
                 .containsEntry("overlay-cidr", "10.42.0.0/16,fd42::/48")
                 .containsEntry("bridge", "mybr0")
                 .containsEntry(Report.TOKENS, "75044ae2 web-*");
-        assertThat(ReportCodec.encode(report))
-                .isEqualTo(recorded.toBuilder()
-                        .setSettings(recorded.getSettings().replace(": ", "="))
-                        .build()
-                        .toByteArray());
+        assertThat(report.defaults()).contains("udp", "min-prefix-length").doesNotContain("overlay-cidr", "bridge");
+        var sent = io.onlink.proto.v1.Report.parseFrom(ReportCodec.encode(report));
+        assertThat((sent.getSettings() + "\n" + sent.getDefaults()).lines())
+                .containsExactlyInAnyOrderElementsOf(
+                        recorded.getSettings().replace(": ", "=").lines().toList());
+        assertThat(sent.toBuilder().clearSettings().clearDefaults().build())
+                .isEqualTo(recorded.toBuilder().clearSettings().build());
     }
 
     @Test

@@ -124,7 +124,15 @@ class ReleasedNamesTest {
     void helpListsCommandsAndOptions() {
         List<String> names = new ArrayList<>();
         addCommand(names, List.of());
-        assertThat(names).containsAll(Released.names("commands.txt"));
+        // The help leaves out the settings for tuning. The commands still accept them, as the test above shows.
+        List<String> hidden = Stream.of(Setting.values())
+                .filter(Setting::isTuning)
+                .map(setting -> " " + setting.flag())
+                .toList();
+        assertThat(names)
+                .containsAll(Released.names("commands.txt").stream()
+                        .filter(name -> hidden.stream().noneMatch(name::endsWith))
+                        .toList());
     }
 
     /**

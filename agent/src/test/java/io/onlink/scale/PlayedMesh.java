@@ -267,7 +267,7 @@ public final class PlayedMesh {
     /** The report of a healthy host. */
     byte[] reply(byte[] request) {
         int peers = live.size();
-        Report report = new Report(0, "", "", Map.of(), peers, peers, 0, List.of(), false, 0, "");
+        Report report = new Report(0, "", "", Map.of(), Set.of(), peers, peers, 0, List.of(), false, 0, "");
         try {
             return Reply.newBuilder()
                     .setId(Request.parseFrom(request).getId())

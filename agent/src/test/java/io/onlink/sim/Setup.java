@@ -29,8 +29,8 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
     static final Setup PLAIN = new Setup(carriers(Direct.OFF, Udp.NEVER, Links.SHARED, Mode.IPIP), Encrypt.OFF, 0);
 
     private static final List<CarrierSettings> CARRIERS = List.of(
-            CarrierSettings.DEFAULT,
-            CarrierSettings.DEFAULT,
+            carriers(Direct.OFF, Udp.AUTO, Links.SHARED, Mode.IPIP),
+            carriers(Direct.OFF, Udp.AUTO, Links.SHARED, Mode.IPIP),
             carriers(Direct.OFF, Udp.ALWAYS, Links.SHARED, Mode.IPIP),
             carriers(Direct.OFF, Udp.AUTO, Links.PER_PEER, Mode.IPIP),
             carriers(Direct.OFF, Udp.AUTO, Links.PER_PEER, Mode.GRE),

@@ -22,6 +22,7 @@ import io.onlink.feature.path.fallback.FallbackChannel;
 import io.onlink.feature.path.fallback.Fallbacks;
 import io.onlink.feature.path.fallback.PathMessage;
 import io.onlink.feature.path.fallback.Relay;
+import io.onlink.feature.path.fallback.RelayPolicy;
 import io.onlink.feature.path.probe.Forwarding;
 import io.onlink.feature.path.probe.Packet;
 import io.onlink.feature.path.probe.ProbeIo;
@@ -56,7 +57,8 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
         this.gossip = gossip;
         this.subnet = host.subnet();
         Optional<Ipv4> address = Optional.of(subnet.tunnelAddress().v4());
-        Fallbacks.Self own = new Fallbacks.Self(host.name, host.nodeKey.wireGuard(), address, self.features(), false);
+        Fallbacks.Self own = new Fallbacks.Self(
+                host.name, host.nodeKey.wireGuard(), address, self.features(), false, RelayPolicy.always());
         this.paths = new Paths(
                 new PathSettings(own, List.of(subnet), "tunl0", host.setup.encrypt(), false),
                 this,

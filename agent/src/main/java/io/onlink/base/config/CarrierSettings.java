@@ -24,9 +24,6 @@ public record CarrierSettings(
         WireGuard wireGuard,
         Relay relay,
         int relayLimit) {
-    public static final CarrierSettings DEFAULT = new CarrierSettings(
-            Direct.OFF, Udp.AUTO, 1, Links.SHARED, Mode.IPIP, 0, Optional.empty(), WireGuard.NEVER, Relay.OFF, 256);
-
     /** Whether peers on the same link get routes without a tunnel. */
     public enum Direct {
         AUTO,
@@ -49,6 +46,7 @@ public record CarrierSettings(
 
     /** Whether this node uses relays, and is one. */
     public enum Relay {
+        REPAIR,
         AUTO,
         OFF
     }
@@ -69,7 +67,7 @@ public record CarrierSettings(
 
     /** Whether a carrier of these settings needs the kernel's WireGuard. */
     public boolean usesWireGuard() {
-        return wireGuard != WireGuard.NEVER || relay == Relay.AUTO;
+        return wireGuard != WireGuard.NEVER || relay != Relay.OFF;
     }
 
     /** Whether each peer has a link of this kind. */

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
  * @param tunnel a link name
  * @param mtu 68 to 65508 bytes; empty to derive it from the underlay
  * @param bridge a link name; empty for no bridge
+ * @param forwardRules whether the agent may write them; see {@link #forwardRulesAlways}
  * @param cni absolute; empty for no CNI configuration
  * @param probe whether to probe peers through the tunnel
  * @param pathMtu whether routes get the measured MTU
@@ -146,6 +147,16 @@ public record Config(
                 .orElse(0);
     }
 
+    /** Returns whether the HTTP port answers only members and this host's workloads. */
+    public boolean httpForMembers() {
+        return text(Setting.HTTP).equals("auto");
+    }
+
+    /** Returns whether the overlay is known to be the mesh's, and is not just the range around a fixed subnet. */
+    public boolean hasChosenOverlay() {
+        return isSet(Setting.OVERLAY_CIDR) || autoSubnet.isPresent();
+    }
+
     /** The setting {@code http} if it has the form that fits all hosts, {@code node-ip:PORT}. */
     public Optional<Listen> sharedHttp() {
         return http.filter(listen -> listen.address().isEmpty());
@@ -169,6 +180,11 @@ public record Config(
     /** Whether that server also gives addresses to the guests on the bridge. */
     public boolean dhcp() {
         return text(Setting.DHCP).equals("true");
+    }
+
+    /** Returns whether the forward rules are wanted even on a host without Docker. */
+    public boolean forwardRulesAlways() {
+        return text(Setting.FORWARD_RULES).equals("true");
     }
 
     /** Returns whether the fast path is wanted. */

@@ -10,12 +10,9 @@ public final class ConfigException extends Exception {
 
     private final transient List<SettingError> problems;
 
-    private final String advice;
-
-    ConfigException(List<SettingError> problems, String advice) {
+    ConfigException(List<SettingError> problems) {
         super(problems.stream().map(SettingError::toString).collect(Collectors.joining("\n")));
         this.problems = List.copyOf(problems);
-        this.advice = advice;
     }
 
     /** At least one problem: first unknown settings, then bad values, then values that contradict each other. */
@@ -23,26 +20,18 @@ public final class ConfigException extends Exception {
         return problems;
     }
 
-    /** Lines to print after the problems; may be empty. */
-    public String advice() {
-        return advice;
-    }
-
     /** The same problems, with suggestions from all flags of a command. The reader of settings knows only some. */
     public ConfigException suggesting(List<String> flags) {
         return new ConfigException(
-                problems.stream().map(one -> Flags.suggesting(one, flags)).toList(), advice);
+                problems.stream().map(one -> Flags.suggesting(one, flags)).toList());
     }
 
     /** The same problems, but those of these settings name no place. For values that are in no file yet. */
     public ConfigException withoutOriginOf(Set<String> keys) {
-        return new ConfigException(
-                problems.stream()
-                        .map(one -> keys.contains(one.setting())
-                                ? new SettingError(
-                                        one.setting(), Origin.DEFAULT.text(), one.text(), one.isUnknownFlag())
-                                : one)
-                        .toList(),
-                advice);
+        return new ConfigException(problems.stream()
+                .map(one -> keys.contains(one.setting())
+                        ? new SettingError(one.setting(), Origin.DEFAULT.text(), one.text(), one.isUnknownFlag())
+                        : one)
+                .toList());
     }
 }

@@ -21,7 +21,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Reads settings from flags, environment, file and defaults. The first of them that has a setting wins. */
 public final class ConfigReader {
@@ -33,7 +32,9 @@ public final class ConfigReader {
 
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
-    static final String NO_SUBNET = "missing; give the network behind this host, such as --subnet 10.42.1.0/24";
+    static final String NO_SUBNET =
+            "missing; name a --seed to get a free subnet, or give the network behind this host, such as"
+                    + " --subnet 10.42.1.0/24";
 
     /** Host names that many hosts share, so that they cannot be node names. */
     private static final Set<String> COMMON_NAMES = Set.of("", "(none)", "localhost", "localhost.localdomain");
@@ -44,6 +45,7 @@ public final class ConfigReader {
     private final Path hostNameFile;
     private Optional<byte[]> content = Optional.empty();
     private boolean atBoot;
+    private List<Prefix> peers = List.of();
 
     public ConfigReader() {
         this(DEFAULT_FILE, HOST_NAME);
@@ -52,6 +54,12 @@ public final class ConfigReader {
     ConfigReader(Path defaultFile, Path hostNameFile) {
         this.defaultFile = defaultFile;
         this.hostNameFile = hostNameFile;
+    }
+
+    /** Makes the default overlay of a fixed subnet cover these subnets of peers too. */
+    public ConfigReader covering(List<Prefix> subnets) {
+        peers = subnets;
+        return this;
     }
 
     /**
@@ -95,17 +103,18 @@ public final class ConfigReader {
         boolean flagsKnown = problems.list().isEmpty();
         settings.addMissing(Environment.read(environment, problems));
         boolean fileRead = addFile(settings, problems);
-        if (anySubnet
-                && settings.of(Setting.SUBNET).stream()
-                        .allMatch(all -> all.get(0).text().isEmpty())) {
+        boolean lacksSubnet = settings.of(Setting.SUBNET)
+                .map(all -> all.get(0).text().isEmpty())
+                .orElseGet(() -> !Defaults.choosesSubnet(settings));
+        if (anySubnet && lacksSubnet) {
             settings.add(Setting.SUBNET, "10.42.1.0/24", Origin.EXAMPLE);
         }
         addHostName(settings, problems);
-        settings.addMissing(RawSettings.defaults());
+        Defaults.addTo(settings, peers);
         Values values = new Values(settings, problems);
         Config config = config(values, fileRead);
         if (!(atBoot && flagsKnown && fileRead && values.valid(Setting.ACCESS, Setting.TUNNEL, Setting.STATE_DIR))) {
-            problems.throwIfAny(fileRead ? missingLines(config) : "");
+            problems.throwIfAny();
         } else if (!values.valid(Setting.ALLOW)) {
             RawSettings closed = new RawSettings();
             closed.add(Setting.ALLOW, "none", Origin.DEFAULT);
@@ -231,13 +240,16 @@ public final class ConfigReader {
                 values.oneUnless(
                         "off",
                         Setting.HTTP,
-                        text -> Listen.parse(noAddress && text.startsWith(":") ? "127.0.0.1" + text : text)),
+                        text -> text.equals("auto")
+                                ? Listen.METRICS
+                                : Listen.parse(noAddress && text.startsWith(":") ? "127.0.0.1" + text : text)),
                 values.one(Setting.METRICS_PEER_SERIES, ValueParser::peerSeries, 0),
                 values.one(Setting.TUNNEL, ValueParser::linkName, ""),
                 values.one(Setting.MTU, ValueParser::mtu, OptionalInt.empty()),
                 values.oneUnless("none", Setting.BRIDGE, ValueParser::bridge),
                 values.one(Setting.MASQUERADE, ValueParser::bool, false),
-                values.one(Setting.FORWARD_RULES, ValueParser::bool, false),
+                values.oneUnless("auto", Setting.FORWARD_RULES, ValueParser::bool)
+                        .orElse(true),
                 values.one(Setting.NAMES, ValueParser::bool, false),
                 values.oneUnless("none", Setting.CNI, ValueParser::absolute),
                 values.one(Setting.KUBERNETES, ValueParser::bool, false),
@@ -262,7 +274,6 @@ public final class ConfigReader {
             values.problem(Setting.SUBNET, NO_SUBNET);
         }
         new CrossChecks(config, values).check(subnets, seeds);
-        LanChecks.check(config, values);
         config.carriers().check(config, values);
         return config;
     }
@@ -289,19 +300,5 @@ public final class ConfigReader {
             lengths = lengths.with(family, length.value());
         }
         return lengths;
-    }
-
-    /** The lines that a host with seeds and without a subnet lacks, for people; empty for other hosts. */
-    private static String missingLines(Config config) {
-        if (config.isSet(Setting.SUBNET) || config.seeds().isEmpty() || config.kubernetes()) {
-            return "";
-        }
-        return Stream.of(Setting.values())
-                .filter(setting -> !config.isSet(setting))
-                .flatMap(setting -> setting.recommended().map(value -> "\n" + setting.key() + ": " + value).stream())
-                .collect(Collectors.joining(
-                        "",
-                        "For a mesh like that of 'onlink init', add these lines to the settings file of every host. No other network may use overlay-cidr.",
-                        ""));
     }
 }

@@ -47,7 +47,6 @@ final class CrossChecks {
         config.autoSubnet().ifPresent(this::checkAuto);
         checkIpv6();
         checkBridge();
-        checkOwnOverlay(Setting.OVERLAY_UNREACHABLE, config.overlayUnreachable(), "this host");
         checkWorkloads();
         checkDns();
         checkDhcp();
@@ -59,6 +58,42 @@ final class CrossChecks {
         if (config.sharedNat()) {
             checkSharedNat();
         }
+        checkLans();
+    }
+
+    private void checkLans() {
+        for (Prefix lan : config.lans()) {
+            objection(lan).ifPresent(text -> values.problem(Setting.LAN, lan + " " + text));
+        }
+        if (!config.lans().isEmpty() && config.subnets().size() + config.lans().size() > Config.MAX_SUBNETS_WITH_IPV6) {
+            values.problem(
+                    Setting.LAN,
+                    "and subnet have more than " + Config.MAX_SUBNETS_WITH_IPV6
+                            + " values together; combine some into shorter prefixes");
+        }
+        // Address translation tells packets for a LAN by the link that they leave through.
+        if (config.carriers().direct() == CarrierSettings.Direct.AUTO
+                && !config.acceptLans().isEmpty()) {
+            values.problem(Setting.ACCEPT_LANS, "needs a tunnel to each gateway; set direct to off");
+        }
+    }
+
+    private Optional<String> objection(Prefix lan) {
+        if (!lan.base().isUnicast() || !lan.last().isUnicast()) {
+            return Optional.of("contains addresses that cannot be routed");
+        }
+        if (config.lans().stream().anyMatch(other -> !other.equals(lan) && other.contains(lan))) {
+            return Optional.of("is inside another value; remove it");
+        }
+        if (!values.valid(Setting.OVERLAY_CIDR, Setting.SUBNET)) {
+            return Optional.empty();
+        }
+        if (config.overlay().stream().anyMatch(lan::overlaps)) {
+            return Optional.of("overlaps overlay-cidr; set that to a prefix that only the subnets of this mesh use");
+        }
+        return config.has(lan.family())
+                ? Optional.empty()
+                : Optional.of("needs an " + lan.family() + " subnet on this host");
     }
 
     private void checkSharedNat() {
@@ -68,7 +103,8 @@ final class CrossChecks {
                 || config.carriers().relay() == CarrierSettings.Relay.OFF) {
             values.problem(
                     Setting.PUBLIC_IP,
-                    "shared NAT needs 'wireguard: auto', 'relay: auto', 'probe: true' and a guard other than tc");
+                    "shared NAT needs WireGuard, relays, probes and a guard other than tc; leave those"
+                            + " settings at their defaults");
         }
         // Relays and Prometheus use the tunnel address, and other hosts expect it in the lowest subnet.
         List<Prefix> ipv4 = Family.IPV4.among(config.subnets());
@@ -116,12 +152,7 @@ final class CrossChecks {
     }
 
     private void checkAuto(PrefixLengths lengths) {
-        if (values.origin(Setting.OVERLAY_CIDR).equals(Origin.DEFAULT)) {
-            values.problem(
-                    Setting.SUBNET,
-                    "auto needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
-                            + " 10.42.0.0/16");
-        } else if (values.valid(Setting.OVERLAY_CIDR, Setting.SUBNET)) {
+        if (values.valid(Setting.OVERLAY_CIDR, Setting.SUBNET)) {
             for (Family family : Family.values()) {
                 checkAuto(family, lengths.of(family));
             }
@@ -224,18 +255,7 @@ final class CrossChecks {
         }
     }
 
-    private void checkOwnOverlay(Setting setting, boolean on, String affected) {
-        if (on && values.origin(Setting.OVERLAY_CIDR).equals(Origin.DEFAULT)) {
-            values.problem(
-                    setting,
-                    "needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses, such as"
-                            + " 10.42.0.0/16. With the default, " + affected
-                            + " could not reach any other private network");
-        }
-    }
-
     private void checkWorkloads() {
-        checkOwnOverlay(Setting.MASQUERADE, config.masquerade(), "workloads");
         if (config.cni().isPresent() && config.bridge().isEmpty() && values.valid(Setting.BRIDGE)) {
             values.problem(Setting.CNI, "needs a bridge for the containers; set bridge, such as onlink0");
         }

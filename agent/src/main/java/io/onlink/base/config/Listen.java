@@ -20,7 +20,7 @@ public record Listen(Optional<Ipv4> address, int port) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is neither address:port, such as 127.0.0.1:5115 or node-ip:5115, nor off");
+                    "'" + text + "' is neither address:port, such as 127.0.0.1:5115 or node-ip:5115, nor auto or off");
         }
         if (colon == 0) {
             throw new IllegalArgumentException("'" + text + "' has no address; 0.0.0.0" + text + " is every address");

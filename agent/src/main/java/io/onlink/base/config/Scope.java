@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 public enum Scope {
     /** An invitation passes it on if it is set. */
     INVITED,
-    /** An invitation passes on only the value false, because {@code onlink join} sets true by itself. */
-    INVITED_IF_FALSE,
     /** All hosts should have the same value. {@code onlink set} prints the command for the other hosts. */
     COMPARED,
     /**
@@ -27,7 +25,7 @@ public enum Scope {
 
     /** Whether an invitation can have this setting of the inviting host. */
     public static boolean isPassedOn(Setting setting) {
-        return Stream.of(INVITED, INVITED_IF_FALSE).anyMatch(setting::is)
+        return setting.is(INVITED)
                 || List.of(
                                 Setting.SEED,
                                 Setting.SUBNET,

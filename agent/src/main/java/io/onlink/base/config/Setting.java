@@ -2,7 +2,6 @@ package io.onlink.base.config;
 
 import static io.onlink.base.config.Scope.COMPARED;
 import static io.onlink.base.config.Scope.INVITED;
-import static io.onlink.base.config.Scope.INVITED_IF_FALSE;
 import static io.onlink.base.config.Scope.USUALLY_EQUAL;
 
 import java.util.Arrays;
@@ -38,7 +37,7 @@ public enum Setting {
             "A name for this host's private network. Hosts with the same name ignore each other's public-ip. Up to 15 characters of A-Z a-z 0-9 . _ -.",
             "'onlink init' and 'onlink join' set it. It must be the same on all hosts of that network, and differ from that of any other."),
     SUBNET(
-            Form.many("PREFIX", "", "none, required").init("auto"),
+            Form.many("PREFIX", "", "auto if a seed is named"),
             "The network behind this node. Every peer routes it here. 1 to 64 IPv4 prefixes, or up to 16 prefixes"
                     + " if any is IPv6. Or auto: the agent chooses a free /24 of overlay-cidr, and a /64 if that"
                     + " has an IPv6 prefix, and keeps them. auto/26 chooses a /26, auto/80 a /80.",
@@ -64,19 +63,16 @@ public enum Setting {
             "Whether this host is short-lived. When it shuts down or dies, the other hosts forget it as if it had left.",
             "true on hosts that an autoscaler starts and ends. Their end then raises no alert, and does not stop a change of the mesh key."),
     OVERLAY_CIDR(
-            Form.many("PREFIX", "", "10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,fc00::/7")
-                    .scope(INVITED, COMPARED)
-                    .init("10.50.0.0/16"),
+            Form.many("PREFIX", "", "10.50.0.0/16; with a fixed subnet, the /16 or /48 around it")
+                    .scope(INVITED, COMPARED),
             "The prefixes in which all subnets of the mesh must lie; at most 64. A subnet outside them is refused,"
                     + " this node's own and a peer's.",
-            "One prefix that covers all subnets of the mesh, such as 10.42.0.0/16, limits the effect of a peer's"
-                    + " mistake."),
+            "Name it on all hosts if another network uses the default, or if fixed subnets lie in several /16."),
     OVERLAY_UNREACHABLE(
-            Form.one("BOOLEAN", "", "false")
-                    .scope(INVITED_IF_FALSE, USUALLY_EQUAL)
-                    .init("true"),
-            "Whether packets for overlay-cidr that have no route into the mesh are refused. With false, those for addresses that no known peer has follow the"
-                    + " default route, unencrypted. Needs overlay-cidr.",
+            Form.one("BOOLEAN", "", "true with subnet: auto, otherwise false").scope(INVITED, USUALLY_EQUAL),
+            "Whether packets for overlay-cidr that have no route into the mesh are refused. With false,"
+                    + " those for addresses that no peer has ever had follow the"
+                    + " default route, unencrypted.",
             "true, if only this mesh uses overlay-cidr. A prefix that contains a node IP, a seed, the default gateway"
                     + " or a name server is left out."),
     MIN_PREFIX_LENGTH(
@@ -112,13 +108,16 @@ public enum Setting {
                     + " routes.",
             "Leave it at false. Use true only for a trial on a network where you trust every host."),
     ACCEPT_KEYS(
-            Form.one("BOOLEAN", "", "false").scope(INVITED_IF_FALSE, COMPARED).init("true"),
+            Form.one("BOOLEAN", "", "true, except in Kubernetes").scope(INVITED, COMPARED),
             "Whether 'onlink key rotate' and 'onlink remove' on any host may change this host's mesh key.",
-            "true, unless Kubernetes, Ansible or another tool writes the key file. Without an authority, every member can then change the key."),
+            "false if another tool writes the key file. Otherwise every member can change the key, unless"
+                    + " the mesh has an authority."),
     HTTP(
-            Form.one("ADDRESS:PORT", "TCP port", "127.0.0.1:5115").scope(COMPARED),
-            "The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off.",
-            "node-ip:5115 on all hosts, if one Prometheus monitors the mesh. Anyone who reaches that address can read the pages."),
+            Form.one("ADDRESS:PORT", "TCP port", "auto").scope(COMPARED),
+            "The address on which health, metrics and the list of hosts for Prometheus are served over HTTP, or off."
+                    + " auto serves port 5115 on loopback and the node IP, but only to members and this"
+                    + " host's workloads. An address is open to anyone who reaches it.",
+            "Leave it at auto. Use node-ip:5115 on all hosts if Prometheus runs outside the mesh."),
     METRICS_PEER_SERIES(
             Form.one("COUNT", "peers", "auto"),
             "Up to this number of peers, 0 to 10000, each peer has its own metrics; above it, only the worst"
@@ -134,22 +133,22 @@ public enum Setting {
             "The tunnel's MTU in bytes, 68 to 65508. auto is the underlay's MTU minus 20 for the outer header.",
             "Leave it at auto. Set it if the path between nodes has a smaller MTU than the interface of the node IP."),
     BRIDGE(
-            Form.one("NAME", "", "none").scope(INVITED).init("mybr0"),
+            Form.one("NAME", "", "mybr0 with subnet: auto, otherwise none").scope(INVITED),
             "A bridge to create for workloads, with the first address of the first subnet of each IP version;"
                     + " none creates no bridge.",
-            "A name such as mybr0, on a host whose workloads have no network yet."),
+            "With a fixed subnet, give a name such as mybr0 if the workloads have no network yet."),
     MASQUERADE(
-            Form.one("BOOLEAN", "", "false").scope(INVITED, USUALLY_EQUAL).init("true"),
+            Form.one("BOOLEAN", "", "true with subnet: auto, otherwise false").scope(INVITED, USUALLY_EQUAL),
             "Whether to translate addresses at the edge of the mesh: packets from this node's subnets to the outside, and packets that"
-                    + " this host sends or port-forwards into the mesh, get one of its addresses as source. Needs overlay-cidr.",
+                    + " this host sends or port-forwards into the mesh, get one of its addresses as source."
+                    + " Machines outside the mesh then reach only published ports.",
             "true, unless the network has a route back to the subnets and must see the addresses of workloads."),
     FORWARD_RULES(
-            Form.one("BOOLEAN", "", "false")
-                    .scope(INVITED_IF_FALSE, USUALLY_EQUAL)
-                    .init("true"),
+            Form.one("BOOLEAN", "", "auto").scope(INVITED, USUALLY_EQUAL),
             "Whether to keep rules in the FORWARD chain of iptables that accept packets from the mesh's links and the bridge, replies, and"
-                    + " forwarded ports.",
-            "true, so that a policy of DROP does not stop the mesh; Docker and ufw set one. Rules that drop packets still have priority."),
+                    + " forwarded ports. auto is true on a host that runs Docker.",
+            "Leave it at auto. Use true if another policy of DROP should not stop the mesh. Rules that drop"
+                    + " packets still have priority."),
     NAMES(
             Form.one("BOOLEAN", "", "false").scope(INVITED, COMPARED),
             "Whether /etc/hosts has a line NAME.onlink for each host of the mesh. The systemd service keeps these lines in a marked block.",
@@ -215,13 +214,15 @@ public enum Setting {
             "Over how many source ports IPIP in UDP spreads the connections: 1, 2, 4, 8, 16, 32 or 64. More than one needs the guard of nftables.",
             "16 with udp: always, if one core or a cloud's limit for one flow slows a pair of hosts."),
     WIREGUARD(
-            Form.one("WHEN", "", "never").scope(INVITED, COMPARED).init("auto"),
+            Form.one("WHEN", "", "auto").scope(INVITED, COMPARED),
             "Whether packets go through the kernel's WireGuard, UDP port 5118: auto (on paths where ESP or the tunnel does not pass), always, or never.",
-            "auto on every node, as onlink init writes it. Both nodes of a pair need auto or always."),
+            "Leave it at auto. Both nodes of a pair need auto or always."),
     RELAY(
-            Form.one("MODE", "", "off").scope(INVITED, COMPARED).init("auto"),
-            "Whether two nodes that do not reach each other talk through a third one: auto or off. All three need auto.",
-            "auto on every node, as onlink init writes it. Use off if a firewall separates hosts on purpose."),
+            Form.one("MODE", "", "repair").scope(INVITED, COMPARED),
+            "Whether two nodes that do not reach each other talk through a third one: repair (if their path"
+                    + " has worked before, or shared NAT is between them), auto (always), or off.",
+            "Leave it at repair. Use auto on every node if some never reach each other, such as the spokes"
+                    + " of a hub. A relay then also passes a firewall that separates them."),
     RELAY_LIMIT(
             Form.one("COUNT", "pairs", "256"),
             "For how many pairs of other nodes this one relays at most, 0 to 10000.",
@@ -307,9 +308,10 @@ public enum Setting {
                     + " going away."),
     IP_FORWARD(
             Form.one("BOOLEAN", "", "true"),
-            "Whether to turn on net.ipv4.ip_forward, and forwarding on the tunnel and the bridge. Without it, the host"
-                    + " forwards no packets between tunnel and subnet. 'onlink cleanup' restores the previous values, unless other"
-                    + " networks may need them.",
+            "Whether to turn on IP forwarding for the mesh's packets. The host does not route between its"
+                    + " other networks,"
+                    + " unless another program sets net.ipv4.ip_forward to 1. 'onlink cleanup' restores the"
+                    + " previous values.",
             "Leave it at true. With false the agent only checks them; use it if another program must be the only one"
                     + " that sets them."),
     RUN_DIR(
@@ -342,33 +344,41 @@ public enum Setting {
                 SEED, SUBNET, OVERLAY_CIDR, KEY_FILE, NODE_NAME, NODE_IP, BRIDGE, ENCRYPT, HTTP, DNS, ACCESS, ALLOW);
     }
 
+    /** Returns whether hardly any user needs this setting. Only the last table of the reference shows such settings. */
+    public boolean isTuning() {
+        return switch (this) {
+            case MASS_DEPARTURE_SHARE,
+                    RESYNC,
+                    VIEW_MAX_AGE,
+                    NEXTHOPS,
+                    PROBE,
+                    PATH_MTU,
+                    PMTUDISC,
+                    METRICS_PEER_SERIES,
+                    RELAY_LIMIT,
+                    MIN_PREFIX_LENGTH,
+                    KUBERNETES -> true;
+            default -> false;
+        };
+    }
+
     /** All settings, with the {@link #common} ones first. */
     public static Stream<Setting> commonFirst() {
         return Stream.concat(common().stream(), Stream.of(values())).distinct();
     }
 
     /** How a value is written and shared. {@code defaultText} is shown to people; {@link #defaultValues()} is parsed. */
-    private record Form(
-            String placeholder,
-            String unit,
-            String defaultText,
-            boolean repeatable,
-            Set<Scope> scopes,
-            Optional<String> recommended) {
+    private record Form(String placeholder, String unit, String defaultText, boolean repeatable, Set<Scope> scopes) {
         static Form one(String placeholder, String unit, String defaultText) {
-            return new Form(placeholder, unit, defaultText, false, Set.of(), Optional.empty());
+            return new Form(placeholder, unit, defaultText, false, Set.of());
         }
 
         static Form many(String placeholder, String unit, String defaultText) {
-            return new Form(placeholder, unit, defaultText, true, Set.of(), Optional.empty());
+            return new Form(placeholder, unit, defaultText, true, Set.of());
         }
 
         Form scope(Scope... all) {
-            return new Form(placeholder, unit, defaultText, repeatable, Set.of(all), recommended);
-        }
-
-        Form init(String value) {
-            return new Form(placeholder, unit, defaultText, repeatable, scopes, Optional.of(value));
+            return new Form(placeholder, unit, defaultText, repeatable, Set.of(all));
         }
     }
 
@@ -451,19 +461,14 @@ public enum Setting {
         return VARYING_KEYS.contains(key);
     }
 
-    /** The value for a new mesh, as {@code onlink init} and the example file have it. As a default, it would change existing meshes. */
-    public Optional<String> recommended() {
-        return form.recommended;
-    }
-
     /** Whether it may be set in the YAML file. */
     boolean inFile() {
         return this != CONFIG;
     }
 
-    /** The default as it could be typed; empty if it is required or derived from the host. */
+    /** The default as it could be typed; empty if it depends on the host or on other settings. */
     List<String> defaultValues() {
-        if (this == NODE_NAME || this == SUBNET || this == SEED || this == CONFIG) {
+        if (this == NODE_NAME || this == SEED || this == CONFIG || Defaults.DEPENDENT.contains(this)) {
             return List.of();
         }
         return repeatable() ? List.of(form.defaultText.split(",")) : List.of(form.defaultText);

@@ -30,13 +30,8 @@ final class SettingErrors {
 
     /** Throws if there are any problems. */
     void throwIfAny() throws ConfigException {
-        throwIfAny("");
-    }
-
-    /** The same, with {@link ConfigException#advice}. */
-    void throwIfAny(String advice) throws ConfigException {
         if (!found.isEmpty()) {
-            throw new ConfigException(found, advice);
+            throw new ConfigException(found);
         }
     }
 }

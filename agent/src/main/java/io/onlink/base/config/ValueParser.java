@@ -58,7 +58,7 @@ final class ValueParser {
             case "TIME" -> lower.equals("0") ? "0s" : lower.replace(" ", "");
             // These are case-sensitive, except for the word none.
             case "NAME", "FILE", "DIR", "PATH", "HOST[:PORT]", "RULE" ->
-                lower.equals("none") && setting.defaultText().equals(lower) ? lower : text;
+                lower.equals("none") && setting.defaultText().endsWith(lower) ? lower : text;
             // YAML 1.1 reads off as false, so that templates write false.
             default ->
                 no && CAN_BE_OFF.contains(setting) ? "off" : no && CAN_BE_NEVER.contains(setting) ? "never" : lower;

@@ -6,16 +6,17 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.onlink.base.thread.EventLoops;
+import java.util.function.Function;
 
 /** Accepts a listener's clients up to the limit. Runs on the event loop thread. */
 final class ConnectionInitializer extends ChannelInitializer<Channel> {
-    private final Router router;
+    private final Function<Channel, Router> router;
     private final ChannelGroup clients;
     private final Unread unread = new Unread();
     private final Throttle throttle;
     private int open;
 
-    ConnectionInitializer(Router router, ChannelGroup clients, Throttle throttle) {
+    ConnectionInitializer(Function<Channel, Router> router, ChannelGroup clients, Throttle throttle) {
         this.throttle = throttle;
         this.router = router;
         this.clients = clients;
@@ -39,7 +40,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
         }
         open++;
         EventLoops.onDone(channel.closeFuture(), closed -> open--);
-        Connection.open(channel.pipeline(), router, unread, throttle);
+        Connection.open(channel.pipeline(), router.apply(channel), unread, throttle);
     }
 
     @Override

@@ -24,7 +24,9 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Serves endpoints over TCP and a unix socket, on one thread of its own. */
@@ -77,11 +79,20 @@ public final class HttpServer implements AutoCloseable {
      * @throws IOException with a message that names the address, the cause and what to do
      */
     public InetSocketAddress bindTcp(String host, int port) throws IOException {
+        return bindTcp(host, port, client -> Optional.empty());
+    }
+
+    /** Does the same, but answers 403 to each request of a client for which {@code refusal} gives a reason. */
+    public InetSocketAddress bindTcp(String host, int port, Function<InetAddress, Optional<String>> refusal)
+            throws IOException {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
             throw new IOException("cannot listen on " + host + ":" + port + ": this name has no address");
         }
-        ServerBootstrap listener = listener(NioServerSocketChannel.class, router.overTcp());
+        ServerBootstrap listener = listener(NioServerSocketChannel.class, channel -> {
+            InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+            return router.overTcp().unless(() -> refusal.apply(client));
+        });
         listener.option(ChannelOption.SO_REUSEADDR, true);
         String advice = (isLocal(address.getAddress())
                         ? "; stop the other program (ss -antp 'sport = :" + port + "')"
@@ -110,7 +121,7 @@ public final class HttpServer implements AutoCloseable {
         file.checkFree();
         file.clearStaging();
         Channel bound = bind(
-                listener(NioServerDomainSocketChannel.class, router),
+                listener(NioServerDomainSocketChannel.class, channel -> router),
                 UnixDomainSocketAddress.of(file.staging()),
                 path.toString(),
                 "; choose another --run-dir");
@@ -134,7 +145,7 @@ public final class HttpServer implements AutoCloseable {
         return file != null && file.isOurs();
     }
 
-    private ServerBootstrap listener(Class<? extends ServerChannel> type, Router router) {
+    private ServerBootstrap listener(Class<? extends ServerChannel> type, Function<Channel, Router> router) {
         return new ServerBootstrap()
                 .group(loop)
                 .channel(type)

@@ -4,9 +4,11 @@ import io.onlink.base.thread.FatalErrors;
 import io.onlink.base.thread.InputFaults;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,8 +17,20 @@ final class Router {
 
     private final List<Endpoint> endpoints;
 
+    private final Supplier<Optional<String>> refusal;
+
     private Router(List<Endpoint> endpoints) {
+        this(endpoints, Optional::empty);
+    }
+
+    private Router(List<Endpoint> endpoints, Supplier<Optional<String>> refusal) {
         this.endpoints = endpoints;
+        this.refusal = refusal;
+    }
+
+    /** Returns a router that answers 403 whenever {@code reason} gives a text. */
+    Router unless(Supplier<Optional<String>> reason) {
+        return new Router(endpoints, reason);
     }
 
     /** For the unix socket: all endpoints. */
@@ -37,6 +51,10 @@ final class Router {
 
     /** Answers a request; unknown paths with 404, other methods with 405. Never throws. */
     CompletionStage<Response> answer(String method, String uri, String accept) {
+        Optional<String> reason = refusal.get();
+        if (reason.isPresent()) {
+            return CompletableFuture.completedStage(Response.text(403, reason.get()));
+        }
         String path = path(uri);
         for (Endpoint endpoint : endpoints) {
             if (endpoint.isAt(path, query(uri)) && endpoint.serves(method)) {

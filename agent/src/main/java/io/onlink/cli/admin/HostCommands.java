@@ -82,7 +82,7 @@ public final class HostCommands {
                         line.setting().key(),
                         Json.object(
                                 "value", line.value(), "source", line.origin().text()));
-                if (!call.wantsJson()) {
+                if (!call.wantsJson() && (only.isPresent() || !line.setting().isTuning() || !line.isDefault())) {
                     call.out().println(only.isPresent() ? line.value() : line);
                 }
             }
@@ -104,6 +104,7 @@ public final class HostCommands {
         config.seeds().stream()
                 .flatMap(seed -> seed.warning().stream())
                 .forEach(text -> call.streams().err().println("onlink: warning: " + text));
+        IdleSettings.of(config).forEach(text -> call.streams().err().println("onlink: note: " + text));
         List<String> cutOff = config.encrypt() == Config.Encrypt.REQUIRE ? unencryptedPeers(config) : List.of();
         if (!cutOff.isEmpty()) {
             call.streams()

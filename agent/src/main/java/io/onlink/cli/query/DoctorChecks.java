@@ -243,8 +243,8 @@ public final class DoctorChecks {
                 .filter(one -> !one.isConnection() || !config.overlayUnreachable())
                 .map(Overlaps.Overlap::used)
                 .toList();
-        // The default covers all private ranges, so it does not say where the mesh is.
-        if (config.isSet(Setting.OVERLAY_CIDR) && !used.isEmpty()) {
+        // Other networks may share the default range around a fixed subnet.
+        if (config.hasChosenOverlay() && !used.isEmpty()) {
             problems.add(Code.HIDES_ROUTE
                     .note("overlay-cidr " + Prefix.joined(config.overlay()) + " contains " + Problem.some(used)
                             + ", which this host uses, and which a subnet of the mesh could hide")
@@ -537,8 +537,8 @@ public final class DoctorChecks {
                         .note("anyone who reaches " + address + ":" + http.port() + " can read the metrics, and the"
                                 + " names and addresses of all hosts; that address is public")
                         .run(
-                                "let a firewall admit only Prometheus, or keep these pages on this host",
-                                "onlink set http=127.0.0.1:" + http.port())));
+                                "let a firewall admit only Prometheus, or serve these pages only to members",
+                                "onlink unset http")));
     }
 
     /**
@@ -547,7 +547,7 @@ public final class DoctorChecks {
      */
     void checkService() throws ExitException {
         ServiceAccess.problem(config).ifPresent(problems::add);
-        if (config.http().isPresent() && nodeIp.isPresent()) {
+        if (config.http().isPresent() && !config.httpForMembers() && nodeIp.isPresent()) {
             checkMetrics(config.http().get(), nodeIp.get());
         }
         ResolverService.obstacle(config, config.dns() && isService(config)).ifPresent(problems::add);

@@ -71,8 +71,6 @@ final class Differences {
         Map<String, String> defaults = Map.of(
                 Setting.CONFIG.variable(),
                 "/dev/null",
-                Setting.ACCEPT_KEYS.variable(),
-                "true",
                 Setting.NODE_NAME.variable(),
                 "any",
                 Setting.SUBNET.variable(),

@@ -2,6 +2,7 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.Defaults;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.base.error.ExitException;
@@ -120,8 +121,9 @@ public final class InitCommand {
         if (settings.has(Setting.LAN)) {
             settings.add(Setting.ACCEPT_LANS, String.join(",", settings.values(Setting.LAN)));
         }
-        settings.recommend(Setting.values());
-        var unused = settings.check();
+        settings.add(Setting.BRIDGE, Defaults.BRIDGE);
+        host.addNetwork();
+        settings.dropDefaults();
         host.nameNetwork();
         Config config = settings.check();
         checkOverlay(config);

@@ -53,7 +53,7 @@ public final class JoinCommand {
                     "join takes no address or other argument; it reads an invitation, which has the mesh key"
                             + "\nWith an invitation: " + call.overSsh("MEMBER") + "invite | onlink join"
                             + "\nWith a seed list: copy /etc/onlink/key from a member, and run:"
-                            + " onlink agent --seed MEMBER --subnet SUBNET");
+                            + " onlink agent --seed MEMBER");
         }
 
         HostSettings settings = new HostSettings(call);
@@ -62,7 +62,7 @@ public final class JoinCommand {
         settings.addAll(invitation.settings());
 
         NewHost host = new NewHost(call, outcome, settings, preflight, Questions.atTerminal(call.streams(), true));
-        host.addDefaults();
+        host.addNetwork();
         settings.add(Setting.PUBLIC_IP, "auto");
         for (Setting file : List.of(Setting.AUTHORITY, Setting.GRANT)) {
             if (invitation.files().containsKey(file)) {
@@ -134,6 +134,10 @@ public final class JoinCommand {
             JoinKeys keys, JoinKeys.Relation relation, HostSettings settings, NewHost host, Outcome outcome)
             throws ConfigException, ExitException {
         Invitation invitation = keys.invitation();
+        if (keys.config().autoSubnet().isPresent() && !settings.has(Setting.OVERLAY_CIDR)) {
+            throw ExitException.config("the mesh has fixed subnets and no overlay-cidr to choose from;"
+                    + " give this host its --subnet\nNo settings were written.");
+        }
         checkSeeds(keys.config());
         checkOverlay(keys.config());
         checkFiles(invitation, settings);
@@ -141,6 +145,7 @@ public final class JoinCommand {
         NatSetup nat = new NatSetup(keys, settings, out);
         Optional<Ipv4> publicIp = checkNat(nat, keys.config());
         host.nameNetwork();
+        settings.dropDefaults();
         Config config = settings.check();
         if (publicIp.isPresent()) {
             if (invitation
@@ -239,7 +244,7 @@ public final class JoinCommand {
 
     /** The mesh would take addresses that this host uses now. An overlay around a seed contains other networks on purpose. */
     private void checkOverlay(Config config) throws ExitException {
-        if (!config.isSet(Setting.OVERLAY_CIDR) || call.has(Options.OVERLAPPING)) {
+        if (!config.hasChosenOverlay() || call.has(Options.OVERLAPPING)) {
             return;
         }
         for (Overlaps.Overlap found : Overlaps.of(config)) {

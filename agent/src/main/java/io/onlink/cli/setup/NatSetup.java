@@ -164,7 +164,7 @@ final class NatSetup {
         } else if (!Selection.allows(config, "wireguard")
                 || !Selection.allows(config, "relay")
                 || !config.has(Family.IPV4)) {
-            return "that needs 'wireguard: auto', 'relay: auto', probes, a guard other than tc, and an IPv4 subnet";
+            return "that needs WireGuard, relays, probes, a guard other than tc, and an IPv4 subnet";
         } else if (!hasWireGuard.getAsBoolean()) {
             return "its kernel lacks the module wireguard. Install the kernel's extra modules";
         } else if (!keys.grantHasPlaceholder()) {

@@ -24,6 +24,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.command.HostFirewall;
 import io.onlink.feature.hostcheck.command.NetworkManagers;
 import io.onlink.feature.names.command.ResolverService;
+import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.command.Containers;
 import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.feature.workload.command.WorkloadClient;
@@ -60,11 +61,12 @@ final class NewHost {
         this.service = Service.reads(settings.file());
     }
 
-    /** Adds the settings whose recommended value for a new host differs from the built-in default. */
-    void addDefaults() {
-        settings.recommend(Setting.SUBNET, Setting.FORWARD_RULES, Setting.ACCEPT_KEYS);
-        if (settings.has(Setting.OVERLAY_CIDR)) {
-            settings.recommend(Setting.OVERLAY_UNREACHABLE, Setting.MASQUERADE);
+    /** Completes the network of the workloads. A bridge on a fixed subnet gets what an automatic subnet has. */
+    void addNetwork() {
+        settings.add(Setting.SUBNET, "auto");
+        if (settings.values(Setting.BRIDGE).stream().anyMatch(name -> !name.equalsIgnoreCase("none"))) {
+            settings.add(Setting.MASQUERADE, "true");
+            settings.add(Setting.OVERLAY_UNREACHABLE, "true");
         }
     }
 
@@ -173,6 +175,13 @@ final class NewHost {
                             : " --config " + Problem.word(settings.file().toString())));
             return;
         }
+        // The service creates a missing network too, so only an earlier look tells whether this command has caused
+        // that.
+        boolean connects = service
+                && config.bridge().isPresent()
+                && config.masquerade()
+                && config.cni().isEmpty();
+        Optional<ContainerRuntime> unconnected = connects ? unconnectedRuntime() : Optional.empty();
         if (!runs) {
             outcome.changed();
             Service.install(out);
@@ -183,11 +192,8 @@ final class NewHost {
             out.println("started the service " + Service.NAME);
         }
         await(config, needsPeer);
-        if (service
-                && config.bridge().isPresent()
-                && config.masquerade()
-                && config.cni().isEmpty()) {
-            connectRuntime(agent);
+        if (connects) {
+            unconnected.ifPresent(runtime -> connect(runtime, agent));
             if (config.dns()) {
                 Runtimes.check(Containers::missingResolver).ifPresent(note -> out.println("note: " + note));
             }
@@ -214,18 +220,21 @@ final class NewHost {
         }
     }
 
-    /** Connects Docker or Podman to the mesh. A failure is only a warning, because the mesh works anyway. */
-    private void connectRuntime(AgentLocation agent) {
-        var runtime = Runtimes.find().orElse(null);
-        if (runtime == null) {
-            return;
-        }
+    /** A runtime that does not answer counts too, so that {@link #connect} reports it. */
+    private static Optional<ContainerRuntime> unconnectedRuntime() {
+        Optional<ContainerRuntime> found = Runtimes.find();
         try {
-            if (!Runtimes.isConnected(runtime)) {
-                out.println(
-                        Runtimes.connect(runtime, new WorkloadClient(AgentClient.at(agent)).network(runtime), agent));
-                outcome.changed();
-            }
+            return found.filter(runtime -> !Runtimes.isConnected(runtime));
+        } catch (NoAnswerException e) {
+            return found;
+        }
+    }
+
+    /** Connects Docker or Podman to the mesh. A failure is only a warning, because the mesh works anyway. */
+    private void connect(ContainerRuntime runtime, AgentLocation agent) {
+        try {
+            out.println(Runtimes.connect(runtime, new WorkloadClient(AgentClient.at(agent)).network(runtime), agent));
+            outcome.changed();
         } catch (ExitException | NoAnswerException e) {
             out.println(
                     "warning: " + e.getMessage() + "; to try again: onlink network " + runtime.label() + " --apply");

@@ -1,5 +1,6 @@
 package io.onlink.cli.setup;
 
+import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Family;
@@ -111,7 +112,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         add(
                 risks,
                 Risk.Kind.PEERS,
-                before.forwardRules() && !after.forwardRules(),
+                (before.forwardRules() && !after.forwardRules())
+                        || (before.forwardRulesAlways() && !after.forwardRulesAlways()),
                 "a FORWARD policy of DROP would stop the mesh; add your own rules first");
         add(
                 risks,
@@ -189,7 +191,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 !unsigned.isEmpty(),
                 "the authority has not granted the claims of " + Problem.some(unsigned)
                         + "; first give them grants; see \"Grants\" in docs/security.md");
-        boolean narrower = !covers(after.overlay(), before.overlay())
+        boolean narrower = (after.hasChosenOverlay() && !covers(after.overlay(), before.overlay()))
                 || Stream.of(Family.values())
                         .anyMatch(family -> after.minPrefixLength().of(family)
                                 > before.minPrefixLength().of(family));
@@ -201,6 +203,14 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                         + "; start them first, or run '" + Problem.forget(mesh.off) + "'"
                         + (before.authority().isPresent() ? " on the authority's host" : ""));
         boolean nat = before.sharedNat() || mesh.peers.stream().anyMatch(Advertisement::isBehindSharedNat);
+        add(
+                risks,
+                Risk.Kind.CARRIER,
+                !nat
+                        && mesh.carriers.contains("relay")
+                        && before.carriers().relay() == CarrierSettings.Relay.AUTO
+                        && after.carriers().relay() == CarrierSettings.Relay.REPAIR,
+                "traffic depends on a relay now, and repair keeps that only for a path that has worked before");
         mesh.carriers.stream()
                 .sorted()
                 .filter(carrier -> allows(before, carrier) && !allows(after, carrier))
@@ -262,7 +272,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
     }
 
     private static boolean accepts(Config config, Prefix subnet) {
-        return covers(config.overlay(), List.of(subnet))
+        // The agent widens the default overlay of a fixed subnet for the peers that it has.
+        return (!config.hasChosenOverlay() || covers(config.overlay(), List.of(subnet)))
                 && subnet.length() >= config.minPrefixLength().of(subnet.family());
     }
 

@@ -3,7 +3,6 @@ package io.onlink.cli.setup;
 import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
@@ -38,7 +37,7 @@ final class SettingsAdvice {
         out.println(
                 "Give KEY=VALUE. 'onlink config' shows the present settings, and 'onlink agent --help --all' explains them.");
         if (config.sharedHttp().isEmpty()) {
-            out.println("For metrics, run: onlink set http=" + Listen.METRICS);
+            out.println("For metrics, run: onlink unset http");
         }
         if (config.autoSubnet().isPresent() && !config.has(Family.IPV6)) {
             // A unique local prefix, RFC 4193 section 3.2.

@@ -113,7 +113,7 @@ final class SettingsSwitch {
         }
         if (firewall.isPresent()) {
             out.println(firewall.get().name() + " accepts " + firewall.get().describe(Openings.of(after)));
-            if (!after.sharedHttp().equals(before.sharedHttp())) {
+            if (!after.httpForMembers() && !after.text(Setting.HTTP).equals(before.text(Setting.HTTP))) {
                 after.sharedHttp().map(firewall.get()::warning).ifPresent(out::println);
             }
         }

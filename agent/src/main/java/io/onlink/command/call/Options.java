@@ -21,7 +21,7 @@ public final class Options {
     public static final Option METRICS = optional(
             "--metrics",
             "",
-            "Serve metrics at the node IP, for one Prometheus: --http " + Listen.METRICS + ". Invitations carry it.");
+            "Serve metrics also to machines outside the mesh: --http " + Listen.METRICS + ". Invitations carry it.");
     public static final Option EVERY = optional("--all", "", "Ask all hosts, and show who reaches whom.");
     public static final Option HOST =
             optional("", "NAME", "The name, an address or a subnet of another host, whose agent is asked.");

@@ -67,7 +67,7 @@ public final class AgentLookup {
         }
         List<String> flags =
                 AgentClient.at(agent).settings().map(Answers.Settings::flags).orElse(List.of());
-        if (flags.stream().noneMatch(flag -> flag.startsWith(Setting.SUBNET.flag() + "="))) {
+        if (flags.stream().noneMatch(flag -> flag.matches("(?s)--(subnet|seed)=.*"))) {
             return call.flags();
         }
         call.streams().err().println("onlink: note: using the flags of the running agent");

@@ -4,6 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.Config.Effective;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Defaults;
 import io.onlink.base.config.InputText;
 import io.onlink.base.config.Listen;
 import io.onlink.base.config.Setting;
@@ -100,9 +101,31 @@ public final class HostSettings {
         add(setting, value);
     }
 
-    /** Gives each of these settings its {@link Setting#recommended} value, if it has one and is not set yet. */
-    public void recommend(Setting... settings) {
-        Stream.of(settings).forEach(setting -> setting.recommended().ifPresent(value -> add(setting, value)));
+    /**
+     * Removes the values that the user has not given, and that this host has by default anyway. A range around a fixed
+     * subnet stays, because the mesh owns it only if it is named.
+     */
+    public void dropDefaults() throws ConfigException {
+        Config config = check();
+        for (Setting setting : Stream.concat(Defaults.DEPENDENT.stream(), Stream.of(Setting.WIREGUARD))
+                .toList()) {
+            if (!isGiven(setting)
+                    && (setting != Setting.OVERLAY_CIDR || config.autoSubnet().isPresent())) {
+                List<String> before = List.copyOf(flags);
+                if (flags.removeIf(flag -> flag.startsWith(setting.flag() + "=")) && !gives(config)) {
+                    flags.clear();
+                    flags.addAll(before);
+                }
+            }
+        }
+    }
+
+    private boolean gives(Config config) {
+        try {
+            return differing(config, check()).isEmpty();
+        } catch (ConfigException needed) {
+            return false;
+        }
     }
 
     /** Adds {@code KEY=VALUE} settings, except keys that are already set. A repeated key forms a list. */
@@ -254,7 +277,10 @@ public final class HostSettings {
     /** Returns the setting with this key. For an unknown key, throws an error that suggests a similar key. */
     public static Setting setting(String key) throws ExitException {
         if (key.equals("metrics")) {
-            throw ExitException.config("metrics: no such setting; for metrics, run: onlink set http=" + Listen.METRICS);
+            throw ExitException.config(
+                    "metrics: no such setting; members can read them by default. For other machines, run:"
+                            + " onlink set http="
+                            + Listen.METRICS);
         }
         String similar = Suggestions.suggest(
                 key, Stream.of(Setting.values()).map(Setting::key).toList());

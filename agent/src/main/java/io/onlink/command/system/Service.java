@@ -34,6 +34,8 @@ public final class Service {
             "onlink-key.service",
             "onlink-names.path",
             "onlink-names.service",
+            "onlink-network.path",
+            "onlink-network.service",
             "onlink-subnet.service",
             "onlink-users.service",
             "libpod-.scope.d/onlink.conf");

@@ -94,7 +94,6 @@ public final class Reconciler {
      * is no longer trusted, the links to it are deleted without the delay that applies to other unused links.
      */
     public void departed(Map<NodeName, Departure> hosts) {
-        unreachable.departed(hosts);
         if (hosts.values().stream().anyMatch(Departure::isExpulsion)) {
             for (Hop hop : hops) {
                 Departure why = hosts.get(hop.peer().name());

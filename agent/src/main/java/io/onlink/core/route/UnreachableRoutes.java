@@ -2,11 +2,9 @@ package io.onlink.core.route;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.Departure;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Change.SetUnreachable.Form;
 import io.onlink.linux.model.Dump;
@@ -16,7 +14,6 @@ import io.onlink.linux.model.Sinks;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -36,9 +33,6 @@ public interface UnreachableRoutes {
     default Set<Prefix> sinks() {
         return Set.of();
     }
-
-    /** Notes which hosts have left or lost their routes, and why. Called before the pass that removes the routes. */
-    default void departed(Map<NodeName, Departure> hosts) {}
 
     /**
      * Returns the destinations of unreachable routes: {@code desired} plus the peers' {@link Placeholder} addresses,

@@ -118,6 +118,11 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.DRAINED, line -> line);
     }
 
+    /** Reads the file {@code reached}: the peers that have answered without a relay. */
+    public static ListFile<String> reached(StateDirectory state) {
+        return new ListFile<>(state, StateFile.REACHED, line -> line);
+    }
+
     /** Returns the current list and a callback that saves a new one, for code that does no file I/O itself. */
     public Stored<T> stored() {
         return new Stored<>(last, this::keep);

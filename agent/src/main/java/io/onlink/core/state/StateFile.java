@@ -60,7 +60,9 @@ public enum StateFile {
             "with `access: enforce`, the line `# onlink access-nft 1` and a script for `nft` that closes this host's subnets",
             "if the agent runs in a container, a boot may leave the workloads without access rules"),
     WORKLOADS(
-            "a line `--setting=value` for each subnet and for the settings that workloads need at boot; lines `containers NAME` and `machines NAME` say where other bridges lead",
+            "a line `--setting=value` for each subnet and for the settings that workloads need at boot;"
+                    + " lines `containers NAME` and `machines NAME` say where other bridges lead;"
+                    + " `unreachable PREFIX` is a route for the overlay",
             "after a boot, workloads may need the agent to reach the outside"),
     GENERATION("the number of the last run", "peers may take longer to accept this host after its next restart"),
     SENIORITY(
@@ -78,6 +80,9 @@ public enum StateFile {
     DRAINED(
             "a line for each service that `onlink drain` has taken out on this host, or the line `*` for all",
             "after a restart, drained instances are in the answers again"),
+    REACHED(
+            "a line for each peer that has answered without a relay: name, node IP",
+            "after a restart, no relay replaces a path that is broken by then"),
     HISTORY(
             "a line for each of the last 256 changes: number, time, kind, peer, text, and the keys and values of the details, each URL-encoded",
             "after a restart, 'onlink history' lacks the latest changes");

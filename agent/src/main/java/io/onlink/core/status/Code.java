@@ -54,7 +54,7 @@ public enum Code {
     WORKLOAD(Doctor.FAILS, "workload", "something is wrong with the bridge, its containers or the CNI directory"),
     NO_PROBES(Doctor.FAILS, "trouble", "this host cannot probe its peers"),
 
-    OVERLAY(Doctor.FAILS, "overlay", "`overlay-cidr` has no unreachable route"),
+    OVERLAY(Doctor.FAILS, "overlay", "`overlay-cidr` has no unreachable route, or has to be named"),
     UNJUDGED(Doctor.FAILS, "", "a check of this host was skipped"),
     HTTP_PORT(Doctor.PASSES, "http", "health, metrics or the control socket cannot be served"),
     STATE_DIR(Doctor.PASSES, "", "the state directory cannot be written"),
@@ -87,6 +87,7 @@ public enum Code {
     RELAYED(Doctor.PASSES, "", "a peer is reached only through a relay"),
     CLAIM(Doctor.PASSES, "", "another host's subnet gets no route"),
     GUARD_DROPS(Doctor.PASSES, "", "a packet guard drops tunnel packets"),
+    TRANSIT(Doctor.PASSES, "", "this host drops packets between its other networks, or cannot filter them"),
     DENIED(Doctor.PASSES, "", "no access rule allows a connection of the last ten minutes"),
     PEER_SILENT(Doctor.PASSES, "", "a member's agent does not answer"),
     HOSTS_GONE(Doctor.PASSES, "", "lasting hosts have lost their routes without leaving the mesh"),

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
  * @param problemCode the code of the most important problem; empty if there is none
  * @param problem the text of that problem
  * @param settings by name, its values of the settings that nodes share, and the fingerprints of its keys
+ * @param defaults the keys of those settings that nobody has named there
  * @param peers the number of its peers
  * @param reached the number of peers that answer through the tunnel
  * @param encrypted the number of peers with which it encrypts
@@ -28,6 +30,7 @@ public record Report(
         String problemCode,
         String problem,
         Map<String, String> settings,
+        Set<String> defaults,
         int peers,
         int reached,
         int encrypted,
@@ -78,6 +81,11 @@ public record Report(
             return new PeerPath(peer, PathVerdict.ROUTE_MISSING.label(), false, "-", text);
         }
 
+        /** Returns whether this path comes from {@link #unrouted}. */
+        public boolean isUnrouted() {
+            return equals(unrouted(peer, text));
+        }
+
         private static PeerPath of(PeerStatus peer) {
             Optional<PathStatus> worst = peer.worstPath();
             PathVerdict verdict = worst.map(PathStatus::verdict).orElse(PathVerdict.NOT_PROBED);
@@ -94,7 +102,7 @@ public record Report(
      * Summarizes a node's status as a report, with these {@link #settings}. If the node has more than {@code maxPaths}
      * paths, the report lists only faulty ones, up to that number.
      */
-    public static Report of(NodeStatus status, Map<String, String> settings, int maxPaths) {
+    public static Report of(NodeStatus status, Map<String, String> settings, Set<String> defaults, int maxPaths) {
         Map<String, PeerPath> paths = new TreeMap<>();
         status.peers().forEach(peer -> paths.put(peer.peer().name().text(), PeerPath.of(peer)));
         status.refused().stream()
@@ -113,6 +121,7 @@ public record Report(
                 worst.map(one -> one.code().label()).orElse(""),
                 worst.map(Problem::text).orElse(""),
                 settings,
+                defaults,
                 status.peers().size(),
                 (int) status.peers().stream().filter(PeerStatus::isReachable).count(),
                 (int) status.peers().stream().filter(PeerStatus::isEncrypted).count(),

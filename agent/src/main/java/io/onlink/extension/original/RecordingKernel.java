@@ -8,7 +8,7 @@ import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Links;
-import io.onlink.linux.rtnetlink.Ipv6Forwarding;
+import io.onlink.linux.rtnetlink.ForwardingSwitch;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.IOException;
 import java.util.List;
@@ -107,7 +107,7 @@ public final class RecordingKernel implements Kernel {
 
     private void noteIpv6Forwarding(String bridge) {
         try {
-            Ipv6Forwarding.sysctls(bridge).keySet().forEach(this::note);
+            ForwardingSwitch.ipv6Sysctls(bridge).keySet().forEach(this::note);
         } catch (IOException e) {
             LOG.warn("cannot read the IPv6 settings of the links: {}", IoErrors.text(e));
         }

@@ -1,7 +1,7 @@
 package io.onlink.feature.boot;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Setting;
+import io.onlink.base.config.Defaults;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.extension.original.OriginalState;
@@ -30,7 +30,7 @@ public final class EarlyBridge {
      * @throws ExitException if the kernel refuses to create the bridge
      */
     public static String create(Config config) throws ExitException {
-        return create(config, ManagerFiles.isHidden(Setting.BRIDGE.recommended().orElseThrow()));
+        return create(config, ManagerFiles.isHidden(Defaults.BRIDGE));
     }
 
     static String create(Config config, boolean usualIsHidden) throws ExitException {
@@ -44,10 +44,9 @@ public final class EarlyBridge {
             }
             // If earlier agents ran without creating the configured bridge, a network manager such as systemd-networkd
             // probably creates it at each boot, and might not configure it if it already exists. So this method leaves
-            // the creation to that manager, unless the bridge has the recommended name (mybr0) and the configuration
+            // the creation to that manager, unless the bridge has the default name (mybr0) and the configuration
             // files that Onlink installs for network managers tell them to ignore that name (usualIsHidden).
-            boolean isOurs =
-                    usualIsHidden && bridge.equals(Setting.BRIDGE.recommended().orElseThrow());
+            boolean isOurs = usualIsHidden && bridge.equals(Defaults.BRIDGE);
             if (!isOurs && OriginalState.hasFound(config.stateDir(), bridge)) {
                 return "another program created " + bridge
                         + " last time, so it is left to that program or to the agent";

@@ -18,6 +18,7 @@ import io.onlink.feature.names.ResolverTable;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkCheck;
 import io.onlink.feature.workload.NetworkRules;
+import io.onlink.feature.workload.Transit;
 import io.onlink.feature.workload.nft.ForwardRules;
 import io.onlink.feature.workload.nft.NatScope;
 import io.onlink.feature.workload.nft.NatTable;
@@ -29,7 +30,6 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,24 +45,20 @@ import java.util.stream.Stream;
  * <p>The values come from the last run, because the settings file may have a mistake. The next run corrects them.
  *
  * @param config the stored settings, with the subnets of the last run
+ * @param unreachable the prefixes of the overlay that had an unreachable route
  */
-public record EarlyWorkloads(Config config, ContainerBridges bridges) {
+public record EarlyWorkloads(Config config, ContainerBridges bridges, List<Prefix> unreachable) {
     private static final List<Setting> STORED = List.of(
             Setting.TUNNEL, Setting.BRIDGE, Setting.MASQUERADE, Setting.FORWARD_RULES, Setting.IP_FORWARD, Setting.DNS);
 
     private static final String INSIDE = "containers ";
     private static final String OUTSIDE = "machines ";
-
-    /**
-     * This file exists if Docker starts at boot. Forwarding is then left to Docker, which gives the chain FORWARD the
-     * policy DROP only if it turns forwarding on itself.
-     */
-    private static final Path DOCKER = Path.of("/etc/systemd/system/multi-user.target.wants/docker.service");
+    private static final String UNREACHABLE = "unreachable ";
 
     /** Returns the subsystem that stores the values for the next boot whenever a link or its addresses change. */
     public static Subsystem keeper(Config config, List<Prefix> subnets, StateDirectory state) {
         ListFile<String> file = ListFile.workloads(state);
-        boolean needed = !config.kubernetes() && (config.masquerade() || config.dns());
+        boolean needed = !config.kubernetes() && (config.masquerade() || config.dns() || config.overlayUnreachable());
         if (!needed) {
             state.delete(StateFile.WORKLOADS);
         }
@@ -75,8 +71,9 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                 if (!needed || result == null) {
                     return;
                 }
-                List<String> now = result.dump().links().stream()
-                        .map(link -> link.name() + link.addresses())
+                List<String> now = Stream.concat(
+                                result.dump().links().stream().map(link -> link.name() + link.addresses()),
+                                unreachable(config, result.dump()))
                         .toList();
                 try {
                     if (!now.equals(links)) {
@@ -112,7 +109,14 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                 BridgePort.containerBridges(dump.links(), network.bridge(), dump.gateways(), named(INSIDE, earlier));
         seen.names().forEach(name -> lines.add(INSIDE + name));
         seen.except().forEach(name -> lines.add(OUTSIDE + name));
+        unreachable(config, dump).forEach(lines::add);
         return lines;
+    }
+
+    private static Stream<String> unreachable(Config config, Dump dump) {
+        return config.overlay().stream()
+                .filter(dump.table().unreachable()::contains)
+                .map(prefix -> UNREACHABLE + prefix);
     }
 
     /** Reads what the last run has stored in this state directory. The result is empty if nothing is stored. */
@@ -123,8 +127,10 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
         }
         Config config = BootSettings.ofStored(
                 lines.stream().filter(line -> line.startsWith("--")).toList(), state);
-        return Optional.of(
-                new EarlyWorkloads(config, new ContainerBridges(named(INSIDE, lines), named(OUTSIDE, lines))));
+        return Optional.of(new EarlyWorkloads(
+                config,
+                new ContainerBridges(named(INSIDE, lines), named(OUTSIDE, lines)),
+                named(UNREACHABLE, lines).stream().map(Prefix::parse).toList()));
     }
 
     private static List<String> named(String kind, List<String> lines) {
@@ -162,6 +168,10 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                 return;
             }
             Network network = Network.of(config, config.subnets(), 0);
+            // A route that the kernel refuses must not keep the workloads from their gateway.
+            var unused = kernel.apply(unreachable.stream()
+                    .<Change>map(prefix -> new Change.SetUnreachable(prefix, true))
+                    .toList());
             writeRules(network, dump);
             if (dump.link(network.bridge()).isPresent()
                     && NetworkCheck.subnetInUse(network, dump.links()).isEmpty()) {
@@ -172,7 +182,7 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                     }
                 }
             }
-            boolean forward = config.ipForward() && !Files.exists(DOCKER);
+            boolean forward = config.ipForward();
             if (forward && !dump.forwarding()) {
                 EarlyBridge.apply(kernel, new Change.EnableForwarding(""));
             }
@@ -187,6 +197,9 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
     }
 
     private void writeRules(Network network, Dump dump) throws KernelException {
+        try (Transit transit = new Transit(config, network.subnets())) {
+            transit.follow(dump);
+        }
         if (config.masquerade()) {
             try (NatTable nat = new NatTable(new NatScope(
                     network.subnets(),
@@ -195,12 +208,14 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges) {
                     List.of(),
                     List.of(),
                     network.bridge(),
-                    ContainerBridges.NONE))) {
+                    ContainerBridges.NONE,
+                    NetworkRules.entrances(config, network.subnets(), dump.links())))) {
                 nat.ensure();
             }
         }
         if (config.forwardRules()) {
-            try (ForwardRules rules = new ForwardRules(NetworkRules.ownLinks(config))) {
+            try (ForwardRules rules =
+                    new ForwardRules(NetworkRules.ownLinks(config)).onlyForDocker(!config.forwardRulesAlways())) {
                 rules.ensure(network.pools().stream().map(Prefix::family).toList());
             }
         }

@@ -32,7 +32,7 @@ public record Relayed(Ipv4 nodeIp, WireGuardKeyPair keys) implements Carrier {
             FORMAT,
             "relayed packets",
             Needs.optional(Device.WIREGUARD).andInnerPort(Device.RELAY_PORT),
-            config -> config.probe() && config.carriers().relay() == CarrierSettings.Relay.AUTO,
+            config -> config.probe() && config.carriers().relay() != CarrierSettings.Relay.OFF,
             host -> host.links()
                     .subnet(Family.IPV4)
                     .flatMap(any -> host.keys())

@@ -2,7 +2,6 @@ package io.onlink.feature.guard;
 
 import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
@@ -209,17 +208,14 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                     .run("run", "onlink set guard=nftables"));
         }
         if (to.wantsDrops()) {
-            drops(droppedSources(), plan, !config.lans().isEmpty(), overlay()).forEach(to::problem);
+            drops(droppedSources(), plan, !config.lans().isEmpty(), config.masquerade(), config.overlay())
+                    .forEach(to::problem);
         }
     }
 
-    /** Returns the range of the mesh's subnets. The default covers all private ranges, so it does not say that. */
-    private List<Prefix> overlay() {
-        return config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : List.of();
-    }
-
     /** One problem for each sender of packets that were dropped in the last minute, and still would be. */
-    static Collection<Problem> drops(Set<DroppedSource> dropped, Plan plan, boolean gateway, List<Prefix> overlay) {
+    static Collection<Problem> drops(
+            Set<DroppedSource> dropped, Plan plan, boolean gateway, boolean masquerades, List<Prefix> overlay) {
         Map<Ipv4, Problem> problems = new TreeMap<>();
         for (DroppedSource source : dropped.stream().limit(MAX_SOURCES).toList()) {
             Optional<NodeName> sender = peer(plan, to -> to.endpoints().contains(source.outer()));
@@ -242,6 +238,17 @@ public final class PacketGuard implements Subsystem, GuardReadings {
                                                 + " that have its node IP as their source, such as its answers to a machine in this host's LAN")
                                 .about(sender.get())
                                 .advise("machines in the LAN must use the mesh address of " + sender.get()));
+            } else if (!masquerades && source.inner().equals(source.outer())) {
+                problems.put(
+                        source.outer(),
+                        Code.GUARD_DROPS
+                                .error(drops
+                                        + " that have its node IP as their source, such as its replies to a workload"
+                                        + " of this host")
+                                .about(sender.get())
+                                .run(
+                                        "let workloads use the mesh address of " + sender.get() + ", or run",
+                                        "onlink set masquerade=true"));
             } else if (owner.isPresent() && !sender.equals(owner) && (gateway || isInLan(source.inner(), plan))) {
                 problems.putIfAbsent(
                         source.outer(),

@@ -64,7 +64,8 @@ public final class Coexistence {
                 : cutOff(config, dump, kernel).map(text -> text + ". To start anyway, give --guard auto");
     }
 
-    private static boolean isFirstStart(Config config, Dump dump) {
+    /** Returns whether no agent has run on this host before. */
+    public static boolean isFirstStart(Config config, Dump dump) {
         return !Files.exists(StateFile.GENERATION.in(config.stateDir()))
                 && dump.table().routes().isEmpty();
     }

@@ -1,7 +1,6 @@
 package io.onlink.feature.hostcheck;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.route.plan.Hop;
@@ -53,9 +52,9 @@ final class HiddenRoutes {
         this.ownLinks = Stream.concat(Stream.of(config.tunnel()), config.bridge().stream())
                 .toList();
         this.overlay = Set.copyOf(config.overlay());
-        // The default covers all private ranges, so it does not say where the mesh is.
-        this.wholeMesh = config.isSet(Setting.OVERLAY_CIDR) ? config.overlay() : subnets;
-        this.bridged = config.isSet(Setting.OVERLAY_CIDR) ? config.bridgedSubnets() : List.of();
+        // Other networks may share the default range around a fixed subnet.
+        this.wholeMesh = config.hasChosenOverlay() ? config.overlay() : subnets;
+        this.bridged = config.hasChosenOverlay() ? config.bridgedSubnets() : List.of();
         this.accepted =
                 Stream.concat(overlay.stream(), config.acceptLans().stream()).toList();
     }

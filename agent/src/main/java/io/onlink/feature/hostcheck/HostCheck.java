@@ -5,6 +5,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.linux.rtnetlink.ForwardingSwitch;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,11 +103,14 @@ final class HostCheck {
         return path.equals(HostFacts.IPV6_FORWARDING)
                 ? Code.FORWARDING
                         .error(name + " is 0, so IPv6 packets between the mesh and this node's subnet are dropped")
-                        .advise(
-                                "run 'onlink set ip-forward=true', or set accept_ra to 2 on links that use router advertisements and then this to 1")
+                        .advise("run 'onlink set ip-forward=true', or set accept_ra to 2 on links that use"
+                                + " router advertisements and then this to 2")
                 : Code.FORWARDING
                         .error(name + " is 0, so packets between the mesh and this node's subnet are dropped")
-                        .run("run", "sysctl -w " + name + "=1");
+                        .run(
+                                "run",
+                                "sysctl -w " + name + "="
+                                        + (path.equals("ip_forward") ? ForwardingSwitch.FOR_MESH : 1));
     }
 
     /** Only the underlay matters: the tunnel receives a peer's packets where the route to the peer leads. */

@@ -61,7 +61,7 @@ public final class HostWatch {
     private final int gossipPort;
     private final Optional<Ipv4> resolver;
     private final boolean dhcp;
-    private final boolean forwardRules;
+    private final Config config;
     private final List<Prefix> overlay;
     private final boolean detectsNodeIp;
     private final HiddenRoutes hidden;
@@ -85,7 +85,7 @@ public final class HostWatch {
         this.gossipPort = config.gossipPort();
         this.resolver = Optional.of(Network.RESOLVER).filter(any -> config.dns());
         this.dhcp = config.dhcp();
-        this.forwardRules = config.forwardRules();
+        this.config = config;
         this.overlay = config.overlay();
         this.detectsNodeIp = config.nodeIp().isEmpty();
         this.hidden = new HiddenRoutes(kernel, config, settings.subnets());
@@ -320,7 +320,10 @@ public final class HostWatch {
 
     /** The agent's forward rules overcome the policy of iptables, even if they are not written yet. They may not cover direct routes. */
     private boolean counts(BlockingRule rule) {
-        return !forwardRules || !rule.isForwardPolicy() || isDirect(rule);
+        return !rule.isForwardPolicy()
+                || isDirect(rule)
+                || !(config.forwardRulesAlways()
+                        || (config.forwardRules() && firewall != null && firewall.hasDocker()));
     }
 
     private boolean isDirect(BlockingRule rule) {

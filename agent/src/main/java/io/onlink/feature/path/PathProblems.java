@@ -90,7 +90,7 @@ final class PathProblems {
                         .error(text + path.text())
                         .advise("'ping " + endpoint
                                 + "' shows whether their networks are connected. Without a direct way, they need"
-                                + " 'relay: auto' and the module wireguard on both, and on a host that reaches both");
+                                + " 'relay: auto' on both, the module wireguard, and a host that reaches both");
             case NO_KEYS ->
                 Code.NO_KEYS.error(text + path.text()).advise("wait, or see 'onlink status' on " + path.peer());
             case GUARD_DROPS ->
@@ -123,8 +123,8 @@ final class PathProblems {
         return peer.nat().expectsRelay()
                 ? Code.INDIRECT_ONLY
                         .error(start + "NAT is between the two hosts, and no relay passes their packets")
-                        .advise(
-                                "both need 'relay: auto', and a public host that reaches both; 'onlink status' there shows whether it can relay")
+                        .advise("both need a setting relay other than off, and a public host that reaches"
+                                + " both; 'onlink status' there shows whether it can relay")
                 : Code.NO_TUNNEL
                         .error(start + "NAT is between the two hosts, and no WireGuard packet passes")
                         .advise("both need 'wireguard: auto' and the module wireguard; if they have both, open "

@@ -7,10 +7,12 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.WireGuardKeyPair;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Stored;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.feature.path.fallback.Fallbacks;
 import io.onlink.feature.path.fallback.Relay;
+import io.onlink.feature.path.fallback.RelayPolicy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +28,12 @@ import java.util.Set;
 public record PathSettings(
         Fallbacks.Self self, List<Prefix> probed, String tunnel, Config.Encrypt encrypt, boolean espFails) {
     public static PathSettings of(
-            Config config, TunnelSettings links, Carriers carriers, WireGuardKeyPair keys, boolean espFails) {
+            Config config,
+            TunnelSettings links,
+            Carriers carriers,
+            WireGuardKeyPair keys,
+            boolean espFails,
+            Stored<String> reached) {
         Set<Feature> features = new HashSet<>(carriers.features());
         features.addAll(features(config, links.subnets()));
         Fallbacks.Self self = new Fallbacks.Self(
@@ -34,7 +41,8 @@ public record PathSettings(
                 keys,
                 links.subnet(Family.IPV4).map(subnet -> subnet.tunnelAddress().v4()),
                 features,
-                config.carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS);
+                config.carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS,
+                new RelayPolicy(config.carriers().relay() == CarrierSettings.Relay.AUTO, reached));
         return new PathSettings(
                 self, config.probe() ? links.firstSubnets() : List.of(), config.tunnel(), config.encrypt(), espFails);
     }

@@ -165,6 +165,11 @@ public final class Paths implements ProbeResults {
         Probes probes = of(from.family());
         probes.prober().nodeIp(from).ifPresent(io::authenticated);
         probes.probeReceived(from, packet, now);
+        if (from instanceof Ipv4 address) {
+            peers.atTunnel(address)
+                    .filter(peer -> probes.hasAnswered(peer.name()))
+                    .ifPresent(settings.self().relays()::answered);
+        }
     }
 
     /** The measurements of a family that this node probes. They take trials and ICMP errors. */

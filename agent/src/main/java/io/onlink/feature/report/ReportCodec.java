@@ -1,14 +1,17 @@
 package io.onlink.feature.report;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.onlink.base.config.Setting;
 import io.onlink.core.status.Report;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +27,37 @@ public final class ReportCodec {
     private static final Pattern SEPARATOR = Pattern.compile("=|: ");
 
     /** Caches the parsed settings by their text, because thousands of nodes report the same settings. */
-    private final Map<String, Map<String, String>> settings = new HashMap<>();
+    private final Map<List<String>, Settings> settings = new HashMap<>();
+
+    private record Settings(Map<String, String> values, Set<String> defaults) {
+        static Settings parse(String named, String defaults) {
+            Map<String, String> values = settings(named + "\n" + defaults);
+            return new Settings(
+                    values,
+                    defaults.isEmpty()
+                            ? values.keySet().stream()
+                                    .filter(key -> wasDefault(key, values.getOrDefault(key, "")))
+                                    .collect(Collectors.toUnmodifiableSet())
+                            : settings(defaults).keySet());
+        }
+
+        /** An agent of 0.8.0 does not tell which values are defaults. */
+        private static boolean wasDefault(String key, String value) {
+            return Setting.ofKey(key)
+                    .filter(setting -> value.equals(
+                            switch (setting) {
+                                case OVERLAY_CIDR -> "10.0.0.0/8,100.64.0.0/10,172.16.0.0/12,192.168.0.0/16,fc00::/7";
+                                case OVERLAY_UNREACHABLE, ACCEPT_KEYS, MASQUERADE, FORWARD_RULES -> "false";
+                                case BRIDGE -> "none";
+                                case HTTP -> "local";
+                                case WIREGUARD -> "never";
+                                case RELAY -> "off";
+                                case MIN_PREFIX_LENGTH -> "48,8";
+                                default -> setting.defaultText();
+                            }))
+                    .isPresent();
+        }
+    }
 
     /** The longest report with this many paths, in bytes. */
     public static int maxBytes(int paths) {
@@ -36,9 +69,8 @@ public final class ReportCodec {
                 .setProblems(report.problems())
                 .setProblemCode(report.problemCode())
                 .setProblem(report.problem())
-                .setSettings(report.settings().entrySet().stream()
-                        .map(one -> one.getKey() + "=" + one.getValue())
-                        .collect(Collectors.joining("\n")))
+                .setSettings(lines(report, false))
+                .setDefaults(lines(report, true))
                 .setPeers(report.peers())
                 .setReached(report.reached())
                 .setEncrypted(report.encrypted())
@@ -53,6 +85,13 @@ public final class ReportCodec {
                         .setCarrier(path.carrier())
                         .setText(path.text())));
         return message.build().toByteArray();
+    }
+
+    private static String lines(Report report, boolean defaults) {
+        return report.settings().entrySet().stream()
+                .filter(one -> report.defaults().contains(one.getKey()) == defaults)
+                .map(one -> one.getKey() + "=" + one.getValue())
+                .collect(Collectors.joining("\n"));
     }
 
     /** Decodes a report. Returns empty if the report is malformed, or has more than {@code maxPaths} paths. */
@@ -78,11 +117,15 @@ public final class ReportCodec {
     }
 
     private Report report(io.onlink.proto.v1.Report message) {
+        Settings shared = settings.computeIfAbsent(
+                List.of(message.getSettings(), message.getDefaults()),
+                texts -> Settings.parse(texts.get(0), texts.get(1)));
         return new Report(
                 count(message.getProblems()),
                 message.getProblemCode(),
                 message.getProblem(),
-                settings.computeIfAbsent(message.getSettings(), ReportCodec::settings),
+                shared.values(),
+                shared.defaults(),
                 count(message.getPeers()),
                 count(message.getReached()),
                 count(message.getEncrypted()),

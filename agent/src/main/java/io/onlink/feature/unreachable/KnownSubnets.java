@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -122,13 +121,5 @@ public final class KnownSubnets {
     /** Returns the remembered subnets and LANs that this host no longer routes to through a peer. */
     Stream<Prefix> lost() {
         return lost.stream();
-    }
-
-    /**
-     * Forgets each subnet that this host no longer routes to and that {@code which} accepts. The predicate gets the
-     * subnet and its last owner, or null if the owner is unknown.
-     */
-    void forgetLost(BiPredicate<Prefix, @Nullable NodeName> which) {
-        lost.removeIf(subnet -> which.test(subnet, owners.get(subnet)));
     }
 }

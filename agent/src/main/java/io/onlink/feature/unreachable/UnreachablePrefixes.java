@@ -1,16 +1,15 @@
 package io.onlink.feature.unreachable;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Defaults;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.UnreachableRoutes;
@@ -49,19 +48,14 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>With the setting {@code overlay-unreachable}, the mesh's whole address range (the overlay) gets such a route.
  *   <li>Each LAN that this host has routed through a peer gets such a route.
- *   <li>So do the subnets of peers that this host routes to or expects to return, unless the overlay's route covers
- *       them. The route is added while the tunnel still works, because the tunnel may go down while no agent runs.
- *   <li>With {@code encrypt: require}, so do the subnets of all peers that this host routes to or has routed to.
+ *   <li>So do the subnets of all peers that this host routes to or has routed to. The route is added while the tunnel
+ *       still works, because the tunnel may go down while no agent runs. Without {@code encrypt: require}, the
+ *       overlay's route stands for the subnets that it covers.
  * </ul>
  *
  * <p>Only the thread of the agent's main loop uses this class, but any thread may call {@link #describe}.
  */
 public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
-    private static final String ADVICE =
-            "packets for addresses of overlay-cidr that no known peer has follow the default"
-                    + " route unencrypted; run 'onlink set overlay-unreachable=true' if only this mesh uses"
-                    + " overlay-cidr, or else set it to false";
-
     private static final String NODE_IP = "node IP";
     private static final Logger LOG = LoggerFactory.getLogger(UnreachablePrefixes.class);
 
@@ -104,9 +98,6 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         this.nameServers = nameServers;
         this.file = ListFile.subnets(state);
         this.register = register;
-        if (needsAdvice()) {
-            LOG.warn("{}", ADVICE);
-        }
     }
 
     /**
@@ -142,10 +133,6 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
                 .collect(Collectors.toSet());
     }
 
-    private boolean needsAdvice() {
-        return required && !config.isSet(Setting.OVERLAY_UNREACHABLE);
-    }
-
     /** Sets the supplier of the resolved addresses of the seeds (bootstrap peers) that are configured by DNS name. */
     public void resolvedSeeds(Supplier<Set<Ipv4>> seeds) {
         resolvedSeeds = seeds;
@@ -153,21 +140,6 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     public void ownSubnets(List<Prefix> subnets) {
         ownSubnets = subnets;
-    }
-
-    /**
-     * If {@code onlink forget} removed one of {@code hosts}, stops keeping a route of type "unreachable" for each
-     * former peer's subnet that has no recorded owner and lies in the mesh's address range. Such a subnet cannot be
-     * matched to one of {@code hosts}, and its route would otherwise stay for good. The subnet of a host that is still
-     * expected has a recorded owner, unless the stored list of subnets names no owners.
-     * With {@code encrypt: require}, this method does nothing.
-     */
-    @Override
-    public void departed(Map<NodeName, Departure> hosts) {
-        boolean forgotten = hosts.values().stream().anyMatch(how -> how.cause() == Departure.Cause.FORGOTTEN);
-        if (forgotten && !required && known != null) {
-            known.forgetLost((subnet, owner) -> owner == null && isInOverlay(subnet));
-        }
     }
 
     @Override
@@ -185,9 +157,6 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             }
         }
         known.follow(view);
-        if (!required) {
-            known.forgetLost((subnet, owner) -> owner != null && !register.expects(owner));
-        }
         Set<Prefix> networks = new HashSet<>(ownSubnets);
         networks.addAll(networks(config, dump));
         List<Prefix> subnets = new ArrayList<>(known.update(view, networks, underlay.navigableKeySet()));
@@ -200,7 +169,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         file.keep(subnets);
         Set<Prefix> desired = new HashSet<>(subnets);
         desired.addAll(overlay);
-        if (required && (config.overlayUnreachable() || needsAdvice())) {
+        if (required && (config.overlayUnreachable() || !config.isSet(Setting.OVERLAY_UNREACHABLE))) {
             desired.addAll(withoutRoute(dump, overlay));
         }
         return desired;
@@ -332,7 +301,11 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        (needsAdvice() ? Stream.of(ADVICE) : exempt.values().stream())
-                .forEach(text -> to.problem(Code.OVERLAY.note(text)));
+        exempt.values().forEach(text -> to.problem(Code.OVERLAY.note(text)));
+        if (!config.hasChosenOverlay() && !config.overlay().equals(Defaults.rangesAround(config.subnets()))) {
+            to.problem(Code.OVERLAY
+                    .note("the subnets of this mesh lie in several ranges, so a new host would refuse some of them")
+                    .run("run on all hosts", "onlink set overlay-cidr=" + config.text(Setting.OVERLAY_CIDR)));
+        }
     }
 }

@@ -5,7 +5,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.original.Notes;
 import io.onlink.linux.model.Link;
-import io.onlink.linux.rtnetlink.Ipv6Forwarding;
+import io.onlink.linux.rtnetlink.ForwardingSwitch;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.IOException;
 import java.util.List;
@@ -67,7 +67,7 @@ final class LinkSysctls {
         Set<String> before = known;
         known = links.stream().map(Link::name).collect(Collectors.toSet());
         return links.stream()
-                .filter(link -> !before.contains(link.name()) && notes.hasChanged(Ipv6Forwarding.ALL))
+                .filter(link -> !before.contains(link.name()) && notes.hasChanged(ForwardingSwitch.of(Family.IPV6)))
                 .filter(link -> !DOWNSTREAM.contains(link.kind())
                         && !link.name().equals("lo")
                         && link.tunnel().equals(Link.Tunnel.NONE)

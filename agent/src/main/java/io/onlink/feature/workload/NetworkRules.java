@@ -12,6 +12,7 @@ import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
+import io.onlink.linux.nft.NftReader;
 import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.rtnetlink.BridgePort;
 import java.util.ArrayList;
@@ -57,7 +58,28 @@ public final class NetworkRules implements AutoCloseable {
                 needsLoopbackRules() ? links.bridge() : "",
                 directLinks(all).isEmpty()
                         ? ContainerBridges.NONE
-                        : BridgePort.containerBridges(all, links.bridge(), List.of(links.nodeIp())));
+                        : BridgePort.containerBridges(all, links.bridge(), List.of(links.nodeIp())),
+                entrances(config, links.subnets(), all));
+    }
+
+    /** Returns from where a host with these links admits new connections to a masqueraded subnet. */
+    public static NatScope.Entrances entrances(Config config, List<Prefix> subnets, List<Link> all) {
+        Stream<String> local = all.stream().map(Link::name).filter(ContainerBridges::isPrivate);
+        List<Prefix> sources = new ArrayList<>(withoutBridge(config, subnets));
+        if (config.carriers().direct() == CarrierSettings.Direct.AUTO) {
+            sources.addAll(config.overlay());
+            sources.addAll(config.acceptLans());
+        }
+        return new NatScope.Entrances(
+                Stream.concat(ownLinks(config).stream(), local).toList(), sources);
+    }
+
+    /** Returns the subnets that lie behind links of the user's. The bridge has only the first subnet of each family. */
+    static List<Prefix> withoutBridge(Config config, List<Prefix> subnets) {
+        return subnets.stream()
+                .filter(subnet -> config.bridge().isEmpty()
+                        || !subnet.family().among(subnets).get(0).equals(subnet))
+                .toList();
     }
 
     /**
@@ -139,6 +161,17 @@ public final class NetworkRules implements AutoCloseable {
     }
 
     void forward(List<Link> all) throws KernelException {
+        try {
+            writeForwardRules(all);
+        } catch (KernelException e) {
+            // A kernel without nf_tables has no chains of Docker either.
+            if (config.forwardRulesAlways() || !NftReader.isUnavailable(e)) {
+                throw e;
+            }
+        }
+    }
+
+    private void writeForwardRules(List<Link> all) throws KernelException {
         if (!config.forwardRules()) {
             if (!forwardRemoved && ForwardRules.remove()) {
                 LOG.info("removed the forward rules of an earlier run");
@@ -149,7 +182,8 @@ public final class NetworkRules implements AutoCloseable {
         List<String> now = config.encrypt() == Config.Encrypt.REQUIRE ? List.of() : directLinks(all);
         if (forward == null || !now.equals(direct)) {
             closeForward();
-            forward = new ForwardRules(ownLinks(config), now, Family.IPV4.among(config.overlay()));
+            forward = new ForwardRules(ownLinks(config), now, Family.IPV4.among(config.overlay()))
+                    .onlyForDocker(!config.forwardRulesAlways());
             direct = now;
         }
         if (forward.ensure(links.firstSubnets().stream().map(Prefix::family).toList())) {

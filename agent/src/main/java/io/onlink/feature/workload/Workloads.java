@@ -6,6 +6,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.thread.Job;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Trigger;
+import io.onlink.core.route.Protection;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.status.Code;
@@ -57,6 +58,7 @@ public final class Workloads implements Subsystem {
     private final Config config;
     private final List<Prefix> subnets;
     private final NetworkSetup setup;
+    private final Transit transit;
     private final ProblemLog problems;
 
     private final AtomicBoolean news = new AtomicBoolean();
@@ -82,7 +84,13 @@ public final class Workloads implements Subsystem {
         this.config = config;
         this.subnets = links.subnets();
         this.setup = new NetworkSetup(config, links, moreNatRules, notes, () -> natRestored(history));
+        this.transit = new Transit(config, subnets);
         this.problems = new ProblemLog(history);
+    }
+
+    /** Returns the filter that must be in place before a pass turns forwarding on. */
+    public Protection transit() {
+        return transit;
     }
 
     /** No repair is fast enough: the host resets a connection whose packet arrives while the table is missing. */
@@ -165,6 +173,7 @@ public final class Workloads implements Subsystem {
     }
 
     private void maintain() {
+        transit.update();
         WorkloadPage before = page;
         List<Long> stamps = setup.stamps();
         boolean known = news.getAndSet(false)
@@ -205,6 +214,7 @@ public final class Workloads implements Subsystem {
             now.describe(to, problems.current());
         }
         detachedPorts().ifPresent(to::problem);
+        transit.problems(to.wantsDrops()).forEach(to::problem);
     }
 
     @Override
@@ -234,6 +244,7 @@ public final class Workloads implements Subsystem {
     public void close() {
         if (job.stop()) {
             setup.close();
+            transit.close();
             kernel.close();
         }
     }

@@ -3,6 +3,7 @@ package io.onlink.host.restore;
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
+import io.onlink.base.inet.Family;
 import io.onlink.core.route.RouteDiff;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.DevicePlan;
@@ -14,7 +15,6 @@ import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.encryption.xfrm.Xfrm;
 import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.guard.GuardBackend;
-import io.onlink.feature.hostcheck.firewall.Firewall;
 import io.onlink.feature.path.RelayTable;
 import io.onlink.feature.workload.NetworkFiles;
 import io.onlink.feature.workload.nft.ForwardRules;
@@ -28,6 +28,9 @@ import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Links;
 import io.onlink.linux.model.Table;
+import io.onlink.linux.nft.OwnedTable;
+import io.onlink.linux.nft.TableNames;
+import io.onlink.linux.rtnetlink.ForwardingSwitch;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +39,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * {@code onlink cleanup}: removes the routes, nexthop objects and addresses with our mark, the links that an agent has
@@ -67,17 +72,26 @@ public class Cleanup {
         this.tunnel = tunnel;
     }
 
-    /** Tests replace this method and the next three. */
-    boolean hasForeignNat() throws KernelException {
-        return Firewall.read().translates();
-    }
-
+    /** Tests replace this method and the next two. */
     boolean isGuardInstalled() throws KernelException {
         return GuardBackend.isInstalled(tunnel);
     }
 
-    /** Removes the access rules too. Returns whether there was a guard. */
+    /** Removes the access rules and the filter for transit traffic too. Returns whether there was a guard. */
     boolean removeGuard() throws KernelException {
+        // The notes may be lost, but this value is Onlink's in any case. Without the filter, the host would be a
+        // router.
+        List<Family> families = List.of(Family.values());
+        Predicate<Family> forMesh = family -> ForwardingSwitch.read(family) == ForwardingSwitch.FOR_MESH;
+        families.stream()
+                .filter(forMesh)
+                .map(ForwardingSwitch::of)
+                .filter(name -> !original.hasChanged(name))
+                .forEach(name -> restore(name, 0));
+        if (families.stream().noneMatch(forMesh)) {
+            OwnedTable.remove(TableNames.TRANSIT);
+        }
+        OwnedTable.remove(TableNames.NICS);
         if (AccessTable.remove()) {
             lines.add("removed: the access rules");
         }
@@ -175,9 +189,10 @@ public class Cleanup {
     }
 
     private void restoreSysctls() throws KernelException {
-        if (original.sysctls().keySet().stream().anyMatch(ForwardingUse::isSwitch)) {
-            ForwardingUse.find(kernel.dump(), tunnel, hasForeignNat()).ifPresent(this::keepForwarding);
-        }
+        Stream.of(Family.values())
+                .filter(family ->
+                        original.hasChanged(ForwardingSwitch.of(family)) && ForwardingSwitch.read(family) == 1)
+                .forEach(this::keepForwarding);
         // The WireGuard link of another program needs the same value as ours did.
         if (kernel.dump().links().stream()
                 .anyMatch(link -> link.up()
@@ -185,33 +200,34 @@ public class Cleanup {
                         && link.tunnel().device().isEmpty())) {
             original.forgetSysctl(RecordingKernel.SEND_REDIRECTS);
         }
-        original.sysctls().forEach((name, value) -> {
-            String command = "sysctl -w " + Problem.word(ProcFiles.sysctl(name) + "=" + value);
-            try {
-                if (ProcFiles.read(name).orElse(value) != value) {
-                    ProcFiles.write(name, value);
-                    lines.add("restored: " + command);
-                }
-                original.forgetSysctl(name);
-            } catch (IOException e) {
-                lines.add("not restored: " + command + " (" + IoErrors.text(e) + ")");
-            }
-        });
+        original.sysctls().forEach(this::restore);
     }
 
-    /** Forwarding is one switch for the host, and programs that started after the agent have found it on. */
-    private void keepForwarding(String user) {
-        List<String> off = new ArrayList<>();
-        original.sysctls().forEach((name, value) -> {
-            if (ForwardingUse.isSwitch(name)) {
-                off.add(Problem.word(ProcFiles.sysctl(name) + "=" + value));
+    private void restore(String name, int value) {
+        String command = "sysctl -w " + Problem.word(ProcFiles.sysctl(name) + "=" + value);
+        try {
+            if (ProcFiles.read(name).orElse(value) != value) {
+                ProcFiles.write(name, value);
+                lines.add("restored: " + command);
             }
-            if (ForwardingUse.followsSwitch(name, value)) {
+            original.forgetSysctl(name);
+        } catch (IOException e) {
+            lines.add("not restored: " + command + " (" + IoErrors.text(e) + ")");
+        }
+    }
+
+    /** Leaves a switch that another program has set to 1, and the sysctls that Onlink has changed along with it. */
+    private void keepForwarding(Family family) {
+        String sysctl = ProcFiles.sysctl(ForwardingSwitch.of(family));
+        original.sysctls().forEach((name, value) -> {
+            boolean follows = name.matches("ip_forward|.*/(forwarding|accept_redirects)")
+                    || (name.endsWith("/accept_ra") && value == 1);
+            if (follows && ProcFiles.sysctl(name).startsWith(family == Family.IPV4 ? "net.ipv4." : "net.ipv6.")) {
                 original.forgetSysctl(name);
             }
         });
-        lines.add("kept: forwarding, because " + user + " may need it; to turn it off: sysctl -w "
-                + String.join(" ", off));
+        lines.add("kept: forwarding, because " + sysctl + " is 1, so another program may need it;"
+                + " to turn it off: sysctl -w " + sysctl + "=0");
     }
 
     /** Such as "removed: 2 routes, 1 address, the packet guard". */

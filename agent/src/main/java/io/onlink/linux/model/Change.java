@@ -197,15 +197,22 @@ public sealed interface Change {
 
     /** Enables IPv4 forwarding on a link or, if that is empty, {@code net.ipv4.ip_forward}. */
     record EnableForwarding(String link) implements Change {
+        /** This value of the switch for all links says that the host forwards only because the mesh needs it. */
+        public static final int FOR_MESH = 2;
+
         /** The path of the sysctl below {@code net.ipv4}. */
         public String path() {
             return link.isEmpty() ? "ip_forward" : "conf/" + link + "/forwarding";
         }
 
+        public int value() {
+            return link.isEmpty() ? FOR_MESH : 1;
+        }
+
         @Override
         public String toString() {
             return "sysctl -w net.ipv4." + (link.isEmpty() ? path() : "conf." + link.replace('.', '/') + ".forwarding")
-                    + "=1";
+                    + "=" + value();
         }
     }
 
@@ -213,7 +220,7 @@ public sealed interface Change {
     record EnableIpv6Forwarding(String bridge) implements Change {
         @Override
         public String toString() {
-            return "sysctl -w net.ipv6.conf.all.forwarding=1";
+            return "sysctl -w net.ipv6.conf.all.forwarding=" + EnableForwarding.FOR_MESH;
         }
     }
 

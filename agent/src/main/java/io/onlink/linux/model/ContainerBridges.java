@@ -26,6 +26,11 @@ public record ContainerBridges(List<String> names, List<String> except) {
         return link.matches("docker0|br-[0-9a-f]{12}|podman[0-9]+");
     }
 
+    /** Returns whether a container runtime, libvirt, LXC, LXD or Incus uses this name for a network within the host. */
+    public static boolean isPrivate(String link) {
+        return hasRuntimeName(link) || link.matches("(cni-podman|virbr|lxcbr|lxdbr|incusbr)[0-9]+");
+    }
+
     /** Whether a bridge with this name is trusted in advance. */
     public static boolean isExpected(String link) {
         return EXPECTED.contains(link);

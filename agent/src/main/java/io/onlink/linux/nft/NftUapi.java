@@ -189,6 +189,7 @@ public final class NftUapi {
     // netfilter/nf_conntrack_common.h, netfilter/nf_nat.h
     public static final int NF_CT_STATE_INVALID = 1;
     public static final int NF_CT_STATE_RELATED = 1 << 2;
+    public static final int NF_CT_STATE_NEW = 1 << 3;
     static final int IP_CT_DIR_REPLY = 1;
     public static final int IPS_SEEN_REPLY = 1 << 1;
     public static final int IPS_DST_NAT = 1 << 5;

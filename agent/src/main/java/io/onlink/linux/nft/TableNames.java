@@ -6,8 +6,12 @@ public final class TableNames {
     public static final String GUARD = "onlink";
     /** Keeps machines outside the mesh from sending into it with the addresses of this host. */
     public static final String SOURCES = "onlink-sources";
+    /** On a host with several networks, drops tunnel packets from one that does not lead to their sender. */
+    public static final String NICS = "onlink-nics";
     /** Translates addresses at the edge of the mesh, with {@code masquerade: true}. */
     public static final String NAT = "onlink-nat";
+    /** Drops packets between the host's other networks, unless another program has made the host a router. */
+    public static final String TRANSIT = "onlink-transit";
     /** Forwards the packets of hosts that use this host as their relay. */
     public static final String RELAY = "onlink-relay";
     /** Keeps machines on the underlay from the name server, with {@code dns: true}. */

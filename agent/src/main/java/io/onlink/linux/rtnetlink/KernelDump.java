@@ -124,7 +124,7 @@ record KernelDump(
                         nexthopObjects,
                         gateways(connection, oif),
                         ProcFiles.forwarding(),
-                        Ipv6Forwarding.isOn(),
+                        ForwardingSwitch.read(Family.IPV6) != 0,
                         byIndex.values().stream()
                                 .filter(link -> !link.forwards())
                                 .map(LinkMessage::name)

@@ -44,7 +44,7 @@ final class LinkChanges {
             return ProcFiles.enableForwarding(enable);
         }
         if (change instanceof Change.EnableIpv6Forwarding enable) {
-            return Ipv6Forwarding.enable(enable);
+            return ForwardingSwitch.enableIpv6(enable);
         }
         NetlinkError error = null;
         if (change instanceof Change.CreateLink create) {

@@ -1,5 +1,6 @@
 package io.onlink.linux.rtnetlink;
 
+import io.onlink.base.inet.Family;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.KernelException;
@@ -204,7 +205,16 @@ public final class ProcFiles {
     /** Turns IPv4 forwarding on. Returns the error if that fails. */
     static Optional<Failure> enableForwarding(Change.EnableForwarding change) {
         try {
-            write(change.path(), 1);
+            List<String> routers = change.link().isEmpty()
+                    ? links().stream()
+                            .filter(link -> ForwardingSwitch.isSetFor(link, Family.IPV4))
+                            .toList()
+                    : List.of();
+            write(change.path(), change.value());
+            // The switch for all links has overwritten what other programs had set for single ones.
+            for (String link : routers) {
+                write(new Change.EnableForwarding(link).path(), 1);
+            }
             return Optional.empty();
         } catch (IOException e) {
             boolean readOnly = String.valueOf(e.getMessage()).contains("Read-only");

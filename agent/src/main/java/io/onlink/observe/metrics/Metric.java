@@ -33,7 +33,12 @@ public enum Metric {
     SHARED_SETTING(
             Type.GAUGE,
             "onlink_shared_setting_hash",
-            "Hash of the value of a setting that should be equal on all hosts",
+            "Hash of the value of a setting that should be equal on all hosts, if it is named on this host",
+            Label.open("setting")),
+    DEFAULT_SETTING(
+            Type.GAUGE,
+            "onlink_default_setting_hash",
+            "Hash of the value of a setting that should be equal on all hosts, if it has its default on this host",
             Label.open("setting")),
     HOST_GONE(
             Type.GAUGE,

@@ -43,8 +43,7 @@ class ClaimSettingsTest {
             value = {
                 "--subnet auto --overlay-cidr 10.42.0.0/16 |",
                 "--subnet AUTO/26 --overlay-cidr 10.42.0.0/24 |",
-                "--subnet auto | subnet: auto needs overlay-cidr, the same on all hosts: a prefix that only this mesh uses,"
-                        + " such as 10.42.0.0/16 (flag --subnet)",
+                "--subnet auto |",
                 "--subnet auto/129 --overlay-cidr 10.42.0.0/16 | subnet: 'auto/129' is neither auto nor auto with a prefix"
                         + " length, such as auto/26 for IPv4 or auto/80 for IPv6 (flag --subnet)",
                 "--subnet automatic --overlay-cidr 10.42.0.0/16 | subnet: 'automatic' is neither auto nor auto with a"
@@ -67,12 +66,6 @@ class ClaimSettingsTest {
     void massDepartureShareIsAPercentage() {
         assertThat(problem("--mass-departure-share 0"))
                 .isEqualTo("mass-departure-share: '0' is not a percentage, 1 to 100 (flag --mass-departure-share)");
-    }
-
-    @Test
-    void masqueradeRequiresAnOverlay() {
-        assertThat(problem("--masquerade=true")).startsWith("masquerade: needs overlay-cidr");
-        assertThat(problem("--masquerade=true --overlay-cidr 10.42.0.0/16")).isEmpty();
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.onlink.base.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +44,7 @@ class DeployedFilesTest {
                 readme.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1").lines();
 
         assertThat(settings(shown))
-                .contains("masquerade: true", "http: node-ip:5115", "seed:")
+                .containsExactly("seed:")
                 .containsExactlyInAnyOrderElementsOf(
                         settings(Files.readAllLines(DEPLOY.resolve("onlink.yaml")).stream()));
     }
@@ -58,23 +57,12 @@ class DeployedFilesTest {
     }
 
     @Test
-    void seedsAloneGetTheLinesOfTheExample() throws Exception {
-        List<String> lines = Files.readAllLines(DEPLOY.resolve("onlink.yaml")).stream()
-                .filter(line -> line.matches("(?!seed|http)[a-z].*"))
-                .toList();
-        assertThatThrownBy(() -> FreshHost.reader().read(List.of("--config=/dev/null", "--seed=172.16.0.1"), Map.of()))
-                .isInstanceOfSatisfying(
-                        ConfigException.class,
-                        e -> assertThat(e.advice().lines().skip(1))
-                                .hasSize(9)
-                                .containsExactlyInAnyOrderElementsOf(lines));
-    }
-
-    @Test
     void uncommentedExampleFileIsValid() throws Exception {
         String text = Files.readString(DEPLOY.resolve("onlink.yaml")).replaceAll("(?m)^#(?=[a-z])", "");
         assertThat(new Reading(directory).file(text).listing())
                 .filteredOn(line -> line.endsWith("default"))
+                .filteredOn(line ->
+                        !Setting.ofKey(line.split(":", 2)[0]).orElseThrow().isTuning())
                 .containsExactly("config: onlink.yaml  # default");
     }
 

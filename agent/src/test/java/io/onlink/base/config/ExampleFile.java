@@ -19,38 +19,13 @@ final class ExampleFile {
                 # Two or three hosts that stay, by IPv4 address or DNS name. The seeds themselves get the same list.
                 seed: [seed1.example.net, seed2.example.net]
 
-                # The addresses of the mesh. No other network of your hosts may use them. Each host chooses a free /24.
-                overlay-cidr: 10.50.0.0/16
-                overlay-unreachable: true
-                subnet: auto
-
-                # A bridge for containers, which can also reach networks outside the mesh.
-                bridge: mybr0
-                masquerade: true
-                forward-rules: true
-
-                # Where a network drops tunnel packets, hosts use WireGuard or a third host.
-                wireguard: auto
-                relay: auto
-
-                # Prometheus reads the metrics and the list of hosts here. So can anyone else who reaches this port.
-                # Without this line, they are served on loopback only.
-                http: node-ip:5115
-
-                # 'onlink key rotate' and 'onlink remove' may change the mesh key.
-                # Set this to false if Ansible or another tool writes the key file: it would give new hosts a retired key.
-                accept-keys: true
-
 
                 # All other settings, with their defaults. 'onlink agent --help --all' says how to choose a value.
                 # A flag (--mtu) overrides the environment (ONLINK_MTU), which overrides this file.
                 """;
         return start
                 + Arrays.stream(Setting.values())
-                        .filter(setting -> setting.inFile()
-                                && setting != Setting.SEED
-                                && setting != Setting.HTTP
-                                && setting.recommended().isEmpty())
+                        .filter(setting -> setting.inFile() && setting != Setting.SEED && !setting.isTuning())
                         .map(ExampleFile::entry)
                         .collect(Collectors.joining());
     }
@@ -62,6 +37,15 @@ final class ExampleFile {
     private static String value(Setting setting) {
         if (setting == Setting.NODE_NAME) {
             return "a  # default: " + setting.defaultText();
+        }
+        if (Defaults.DEPENDENT.contains(setting)) {
+            String example = switch (setting) {
+                case SUBNET -> "auto";
+                case OVERLAY_CIDR -> Defaults.OVERLAY.toString();
+                case BRIDGE -> Defaults.BRIDGE;
+                default -> "true";
+            };
+            return example + "  # default: " + setting.defaultText();
         }
         List<String> values = setting.defaultValues();
         return setting.repeatable() ? "[" + String.join(", ", values) + "]" : values.get(0);

@@ -72,7 +72,7 @@ class Ipv6SettingsTest {
             value = {
                 "fd42:1::1/64 | did you mean fd42:1::/64?",
                 "fe80::/64 | cannot be routed",
-                "2001:db8::/64 | is outside overlay-cidr fc00::/7",
+                "2001:db8::/64 --overlay-cidr fc00::/7 | is outside overlay-cidr fc00::/7",
                 "fd42::/64 --overlay-cidr 10.42.0.0/16 | which has no IPv6 prefix",
                 "fd42::/32 --min-prefix-length 24 | is shorter than min-prefix-length 48",
                 "fd42::/56 --min-prefix-length 24,64 | is shorter than min-prefix-length 64",

@@ -37,7 +37,8 @@ class SettingErrorsTest {
                     --node-ip eth0         | node-ip: 'eth0' is not an IPv4 address such as 172.16.165.33 (flag --node-ip)
                     --bind 224.0.0.5       | bind: '224.0.0.5' is not an address to listen on (flag --bind)
                     --gossip-port 0        | gossip-port: '0' is not a port, 1 to 65535 (flag --gossip-port)
-                    --http 5115            | http: '5115' is neither address:port, such as 127.0.0.1:5115 or node-ip:5115, nor off (flag --http)
+                    --http 5115            | http: '5115' is neither address:port, such as 127.0.0.1:5115 or \
+                    node-ip:5115, nor auto or off (flag --http)
                     --http host:5115       | http: 'host' is not an IPv4 address such as 172.16.165.33 (flag --http)
                     --http 127.0.0.1:x     | http: 'x' is not a port, 1 to 65535 (flag --http)
                     --seed b:              | seed: '' is not a port, 1 to 65535 (flag --seed)
@@ -53,7 +54,8 @@ class SettingErrorsTest {
                     --subnet 10.42.1.0/25  | subnet: 10.42.1.0/25 overlaps subnet 10.42.1.0/24 (flag --subnet)
                     --subnet 10.42.1.0/24  | subnet: 10.42.1.0/24 overlaps subnet 10.42.1.0/24 (flag --subnet)
                     --subnet 127.0.0.0/8   | subnet: 127.0.0.0/8 contains addresses that no host can have: 0/8, loopback, multicast or reserved (flag --subnet)
-                    --subnet 8.8.8.0/24    | subnet: 8.8.8.0/24 is outside overlay-cidr 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10 (flag --subnet)
+                    --subnet 8.8.8.0/24 --overlay-cidr 10.0.0.0/8 | subnet: 8.8.8.0/24 is outside \
+                    overlay-cidr 10.0.0.0/8 (flag --subnet)
                     --overlay-cidr 10.0.0.0/40 | overlay-cidr: a prefix length of 40 is not between 0 and 32 (flag --overlay-cidr)
                     --overlay-cidr 10.43.0.0/16 | subnet: 10.42.1.0/24 is outside overlay-cidr 10.43.0.0/16 (flag --subnet)
                     --node-ip 10.42.1.9    | subnet: 10.42.1.0/24 contains the node IP 10.42.1.9, which must be outside the overlay; to offer that network, use the setting lan (flag --subnet)
@@ -180,20 +182,23 @@ class SettingErrorsTest {
                         "ONLINK_FOO: no such setting (environment ONLINK_FOO)",
                         "ONLINK_GOSIP_PORT: no such setting; did you mean ONLINK_GOSSIP_PORT?"
                                 + " (environment ONLINK_GOSIP_PORT)",
-                        "bridge: has an empty value; remove the setting to use its default (none)"
+                        "bridge: has an empty value; remove the setting to use its default (mybr0 with"
+                                + " subnet: auto, otherwise none)"
                                 + " (environment ONLINK_BRIDGE)");
     }
 
     @Test
     void missingSubnetIsReported() {
         assertThat(reading().problems())
-                .containsExactly("subnet: missing; give the network behind this host, such as --subnet 10.42.1.0/24");
+                .containsExactly("subnet: missing; name a --seed to get a free subnet, or give the network behind"
+                        + " this host, such as --subnet 10.42.1.0/24");
     }
 
     @Test
     void emptySubnetListIsReported() {
         assertThat(reading().file("subnet: []\n").problems())
-                .containsExactly("subnet: missing; give the network behind this host, such as --subnet 10.42.1.0/24"
+                .containsExactly("subnet: missing; name a --seed to get a free subnet, or give the network behind"
+                        + " this host, such as --subnet 10.42.1.0/24"
                         + " (onlink.yaml line 1)");
     }
 

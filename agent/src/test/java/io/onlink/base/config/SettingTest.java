@@ -27,8 +27,8 @@ class SettingTest {
 
     @Test
     void tableHasARowForEachSetting() {
-        assertThat((SettingsTable.markdown(true) + SettingsTable.markdown(false)).lines())
-                .hasSize(Setting.values().length + 4)
+        assertThat(SettingsTable.markdown(any -> true).lines())
+                .hasSize(Setting.values().length + 2)
                 .contains("| `bind: ADDRESS` | node-ip | The local address on which gossip listens. |");
     }
 

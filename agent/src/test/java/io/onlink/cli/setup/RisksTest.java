@@ -97,7 +97,9 @@ class RisksTest {
             subnet=auto      | overlay-cidr=10.42.0.0/16,fd42::/48 | off       |
             subnet=auto      | overlay-cidr=10.42.0.0/17           | ipip      | networks of b
             subnet=auto      | overlay-cidr=fd42::/48              | alone     | would lose 10.42.1.0/24
-            subnet=auto      | subnet=10.42.1.0/24                 | ipip      |
+            subnet=auto      | subnet=10.42.1.0/24 bridge=mybr0 masquerade | ipip |
+            subnet=auto      | subnet=10.42.1.0/24                 | ipip      | workloads on mybr0 would lose
+            relay=auto       | relay=repair                        | relay     | only for a path that has worked
             subnet=auto      | subnet=auto/25                      | ipip      | would lose 10.42.1.0/24
             subnet=auto      | min-prefix-length=24                | off       | hosts that are off: c
             subnet=auto      | authority=/a grant=/g               | ipip      | not granted the claims of b

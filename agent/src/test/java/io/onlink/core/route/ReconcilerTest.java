@@ -42,7 +42,7 @@ class ReconcilerTest {
         pass(kernel, B_AND_C);
         assertThat(kernel.written())
                 .containsExactly(
-                        "sysctl -w net.ipv4.ip_forward=1",
+                        "sysctl -w net.ipv4.ip_forward=2",
                         "ip link add mybr0 type bridge",
                         "ip address add 10.42.1.1/24 dev mybr0",
                         "ip link set mybr0 up",

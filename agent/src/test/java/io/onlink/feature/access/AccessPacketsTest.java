@@ -125,7 +125,7 @@ class AccessPacketsTest {
                 drop 10.42.5.0  10.42.1.0  tcp/5114
                 drop 10.42.5.0  10.42.1.2  udp/53
                 """);
-        check("bridge=none", "mesh0", """
+        check("bridge=none http=127.0.0.1:5115", "mesh0", """
                 drop 10.42.5.0  10.42.1.0  udp/53
                 drop 10.42.5.0  10.42.1.0  tcp/5115
                 drop 10.42.5.0  10.42.1.1  icmp

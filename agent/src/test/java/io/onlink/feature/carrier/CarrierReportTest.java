@@ -58,8 +58,10 @@ class CarrierReportTest implements PathFacts {
     }
 
     private List<String> problems(String flag) throws Exception {
-        Config config =
-                FreshHost.reader().read(List.of("--node-name=a", "--subnet=10.42.1.0/24,fd42:1::/64", flag), Map.of());
+        Config config = FreshHost.reader()
+                .read(
+                        List.of("--node-name=a", "--subnet=10.42.1.0/24,fd42:1::/64", flag),
+                        Map.of("ONLINK_WIREGUARD", "never", "ONLINK_RELAY", "off"));
         TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), Ipv4.parse("192.0.2.1"), 0, "", false);
         Carriers carriers = Selection.of(new LocalHost(
                 config,

@@ -146,10 +146,10 @@ class PacketGuardTest {
                 List.of(Claims.one("b 172.16.165.244 10.42.2.0/24"), Claims.one("c 172.16.165.245 10.42.3.0/24"))));
         Set<DroppedSource> dropped = Set.of(new DroppedSource(Ipv4.parse("172.16.165.244"), Ipv4.parse("10.42.3.7")));
 
-        assertThat(PacketGuard.drops(dropped, plan, true, OVERLAY))
+        assertThat(PacketGuard.drops(dropped, plan, true, false, OVERLAY))
                 .map(Problem::isNote)
                 .containsExactly(true);
-        assertThat(PacketGuard.drops(dropped, plan, false, OVERLAY))
+        assertThat(PacketGuard.drops(dropped, plan, false, false, OVERLAY))
                 .map(Problem::isNote)
                 .containsExactly(false);
     }
@@ -164,6 +164,13 @@ class PacketGuardTest {
                 .containsExactly(false);
     }
 
+    @Test
+    void repliesFromAPeersNodeIpNeedMasqueradingHere() {
+        assertThat(drops("172.16.165.244", "172.16.165.244"))
+                .map(Problem::command)
+                .containsExactly("onlink set masquerade=true");
+    }
+
     private static Collection<Problem> drops(String outer, String inner) {
         return drops(outer, inner, false);
     }
@@ -171,7 +178,7 @@ class PacketGuardTest {
     private static Collection<Problem> drops(String outer, String inner, boolean gateway) {
         Plan plan = Hops.plan(PeerView.of(Claims.atA(), Claims.of("b 172.16.165.244 10.42.2.0/24")));
         return PacketGuard.drops(
-                Set.of(new DroppedSource(Ipv4.parse(outer), Ipv4.parse(inner))), plan, gateway, OVERLAY);
+                Set.of(new DroppedSource(Ipv4.parse(outer), Ipv4.parse(inner))), plan, gateway, false, OVERLAY);
     }
 
     private static GuardBackend lacking(String errno) {
@@ -191,7 +198,11 @@ class PacketGuardTest {
         Plan plan = Hops.plan(new PeerView(List.of(present, former), List.of()));
         for (String source : List.of("10.60.0.10", "10.42.2.9")) {
             assertThat(PacketGuard.drops(
-                            Set.of(new DroppedSource(former.nodeIp(), Ipv4.parse(source))), plan, false, OVERLAY))
+                            Set.of(new DroppedSource(former.nodeIp(), Ipv4.parse(source))),
+                            plan,
+                            false,
+                            false,
+                            OVERLAY))
                     .extracting(Problem::isNote)
                     .containsExactly(source.equals("10.60.0.10"));
         }

@@ -13,6 +13,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.path.fallback.Fallbacks;
 import io.onlink.feature.path.fallback.PathMessage;
+import io.onlink.feature.path.fallback.RelayPolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -31,7 +32,8 @@ class QuietAgent implements PathIo, Membership {
                         NodeKeyPair.generate(new Random(0)).wireGuard(),
                         Optional.of(subnet.tunnelAddress().v4()),
                         Set.of(Feature.AVOIDS_FRAGMENTS, Feature.WIREGUARD, Feature.UDP),
-                        false),
+                        false,
+                        RelayPolicy.always()),
                 List.of(subnet),
                 tunnel,
                 encrypt,

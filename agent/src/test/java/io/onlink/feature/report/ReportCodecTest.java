@@ -7,6 +7,7 @@ import io.onlink.core.status.Report.PeerPath;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ class ReportCodecTest {
                 LONG,
                 LONG,
                 settings,
+                Set.of("setting 3"),
                 9999,
                 9998,
                 9997,
@@ -61,6 +63,7 @@ class ReportCodecTest {
                         shown,
                         shown,
                         Map.of("?", "?"),
+                        Set.of(),
                         Integer.MAX_VALUE,
                         0,
                         0,

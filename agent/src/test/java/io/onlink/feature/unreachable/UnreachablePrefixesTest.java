@@ -2,7 +2,6 @@ package io.onlink.feature.unreachable;
 
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** These tests check the routes of type "unreachable" that the agent of host a installs in a real kernel. */
@@ -204,14 +204,6 @@ class UnreachablePrefixesTest {
         });
     }
 
-    @Test
-    void requireNamesTheSettingUntilItIsSet() throws Exception {
-        Namespace.inside(() -> {
-            assertThat(agent(REQUIRE)).contains("onlink set overlay-unreachable=true");
-            assertThat(agent(REQUIRE + " --overlay-unreachable=false")).isEmpty();
-        });
-    }
-
     /**
      * Starts an agent and reconciles its routes with each set of peers in {@code views}. Host b then leaves the mesh
      * for the given cause, and a last reconciliation runs without peers.
@@ -242,50 +234,15 @@ class UnreachablePrefixesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NO_ANSWER, true", "EXPIRED, true", "LEFT, false", "REMOVED, false", "DELETED, false"})
-    void deadPeerIsUnreachableWithoutEncryption(Departure.Cause cause, boolean unreachable) throws Exception {
+    @EnumSource(names = {"NO_ANSWER", "EXPIRED", "LEFT", "REMOVED", "DELETED", "FORGOTTEN"})
+    void formerPeerStaysUnreachableAlsoAfterAReboot(Departure.Cause cause) throws Exception {
         Namespace.inside(() -> {
             departs("--overlay-cidr=10.42.0.0/16", cause, withB());
-            assertThat(routes()).isEqualTo(unreachable ? TO_B : "");
+            assertThat(routes()).isEqualTo(TO_B);
         });
-    }
-
-    @Test
-    void deadPeerStaysUnreachableUntilItIsForgotten() throws Exception {
-        Namespace.inside(() -> departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.NO_ANSWER, withB()));
         Namespace.inside(() -> {
             agent("--overlay-cidr=10.42.0.0/16", "");
             assertThat(routes()).isEqualTo(TO_B);
-            departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.FORGOTTEN);
-            assertThat(routes()).isEmpty();
-        });
-    }
-
-    /**
-     * A route of type "unreachable" to host b's subnet remains from an earlier run of the agent. {@code owner} names
-     * the host that the agent remembers as having that subnet, or is empty if there is none. An operator then runs
-     * {@code onlink remove} or {@code onlink forget} for host b, as {@code cause} says. The parameter
-     * {@code unreachable} says whether the route must remain.
-     */
-    @ParameterizedTest
-    @CsvSource({
-        "'', REMOVED, true",
-        "c, REMOVED, true",
-        "c, FORGOTTEN, true",
-        "b, REMOVED, false",
-        "'', FORGOTTEN, false"
-    })
-    void commandUncoversOnlyTheSubnetOfItsHost(String owner, Departure.Cause cause, boolean unreachable)
-            throws Exception {
-        Namespace.inside(() -> {
-            departs("--overlay-cidr=10.42.0.0/16", Departure.Cause.NO_ANSWER, withB());
-            register.clear();
-            if (!owner.isEmpty()) {
-                Registers.hear(register, Claims.of(owner + " 172.16.165.244 10.42.2.0/24"));
-                Registers.hear(register, List.of());
-            }
-            departs("--overlay-cidr=10.42.0.0/16", cause);
-            assertThat(routes()).isEqualTo(unreachable ? TO_B : "");
         });
     }
 
@@ -345,10 +302,5 @@ class UnreachablePrefixesTest {
                 assertThat(routes()).isEmpty();
             }
         });
-    }
-
-    @Test
-    void defaultOverlayIsRefused() {
-        assertThatThrownBy(() -> prefixes("--overlay-unreachable=true")).hasMessageContaining("needs overlay-cidr");
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.AgentLocation;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
+import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.extension.original.OriginalState;
@@ -13,7 +14,7 @@ import io.onlink.feature.workload.NetworkSetup.Stage;
 import io.onlink.host.restore.Cleanup;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.nft.NftTable;
-import io.onlink.linux.rtnetlink.Ipv6Forwarding;
+import io.onlink.linux.rtnetlink.ForwardingSwitch;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ class NetworkSetupTest {
             run("ip link add eth7 link far type macvlan");
             apply(Stage.READY, 1446);
             assertThat(run("sysctl -n net.ipv6.conf.eth7.accept_ra")).isEqualTo("1");
-            OriginalState.in(directory.resolve("notes")).noteSysctl(Ipv6Forwarding.ALL, 0);
+            OriginalState.in(directory.resolve("notes")).noteSysctl(ForwardingSwitch.of(Family.IPV6), 0);
             apply(Stage.READY, 1446);
             assertThat(run("sysctl -n net.ipv6.conf.eth7.accept_ra net.ipv6.conf.far.accept_ra"))
                     .isEqualTo("2\n1");

@@ -75,11 +75,6 @@ class CleanupTest {
                 }
 
                 @Override
-                boolean hasForeignNat() {
-                    return false;
-                }
-
-                @Override
                 boolean removeEncryption() {
                     return false;
                 }

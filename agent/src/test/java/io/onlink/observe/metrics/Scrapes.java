@@ -58,6 +58,7 @@ public final class Scrapes {
             to.set(Metric.POOL_FREE, 254, "subnets", "10.42.0.0/16");
             to.set(Metric.ACCESS_DENIALS, 1, "b:tcp/22");
             to.set(Metric.SHARED_SETTING, 0, "mode");
+            to.set(Metric.DEFAULT_SETTING, 0, "udp");
             to.set(Metric.SERVICE_DRAINED, 1, "cache");
             to.set(Metric.SERVICE_LOST, 1, "web", "c");
             to.set(Metric.DNS_LOOKUPS, 0, "ok");

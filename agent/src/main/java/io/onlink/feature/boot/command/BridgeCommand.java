@@ -10,6 +10,7 @@ import io.onlink.command.call.Invocation;
 import io.onlink.feature.boot.BootSettings;
 import io.onlink.feature.boot.EarlyAccess;
 import io.onlink.feature.boot.EarlyBridge;
+import io.onlink.feature.boot.EarlyRoutes;
 import io.onlink.feature.boot.EarlyWorkloads;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,7 @@ public final class BridgeCommand {
 
     public static final List<Command> COMMANDS =
             List.of(new Command("bridge", Command.FOR_UNITS, ALL, BridgeCommand::bridge, """
-                        Create the bridge, the access rules and the masquerading.
+                        Create the bridge, the packet filters and the unreachable routes.
                         The service runs it at boot. Guests can then attach to the bridge. \
                         They reach the outside as in the last run of the agent.
                         $ onlink bridge"""));
@@ -31,8 +32,9 @@ public final class BridgeCommand {
                 call.flags(), call.environment(), call.streams().err()::println);
         // The access rules come first, so that workloads never get an unprotected bridge.
         EarlyAccess.write(config);
-        call.out().println(EarlyBridge.create(config));
         Optional<EarlyWorkloads> workloads = EarlyWorkloads.read(config.stateDir());
+        EarlyRoutes.restore(config);
+        call.out().println(EarlyBridge.create(config));
         if (workloads.isPresent()) {
             workloads.get().restore();
         }

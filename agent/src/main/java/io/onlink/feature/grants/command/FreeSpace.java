@@ -1,7 +1,6 @@
 package io.onlink.feature.grants.command;
 
 import io.onlink.base.config.Config;
-import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -56,7 +55,7 @@ final class FreeSpace {
                                     + authorityOption
                                     + (authorityOption.isEmpty() ? "' on the authority's host" : "'"));
         }
-        boolean ownsOverlay = config.isSet(Setting.OVERLAY_CIDR) && config.overlayUnreachable();
+        boolean ownsOverlay = config.overlayUnreachable();
         boolean inMesh = ownsOverlay
                 ? config.overlay().stream().anyMatch(range -> range.contains(address))
                 : Stream.concat(mesh.members().stream(), others.stream())
@@ -108,7 +107,7 @@ final class FreeSpace {
      * added prefix has room for up to 2^bits subnets.
      */
     void addMissingFamilies(List<Prefix> prefixes, int bits) {
-        if (!config.isSet(Setting.OVERLAY_CIDR)) {
+        if (!config.hasChosenOverlay()) {
             if (prefixes.isEmpty()) {
                 throw new IllegalArgumentException("this mesh has no overlay-cidr to choose from; add --subnet PREFIX");
             }

@@ -1,6 +1,5 @@
 package io.onlink.feature.grants.command;
 
-import io.onlink.base.config.Setting;
 import io.onlink.base.error.Suggestions;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -412,7 +411,7 @@ public final class Granting {
         boolean oneOfEachFamily =
                 subnets.stream().map(Prefix::family).distinct().count() == subnets.size();
         boolean usualSize = subnets.stream().allMatch(one -> one.length() == space.subnetLength(one.family()));
-        return mesh.config().isSet(Setting.OVERLAY_CIDR) && oneOfEachFamily && usualSize ? List.of() : subnets;
+        return mesh.config().hasChosenOverlay() && oneOfEachFamily && usualSize ? List.of() : subnets;
     }
 
     /**

@@ -382,7 +382,7 @@ public final class NftGuard implements Guard {
         AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
         return attributes.next()
                 && attributes.type() == NftUapi.NFTA_TABLE
-                && Set.of(TABLE, TableNames.SOURCES, TableNames.ACCESS)
+                && Set.of(TABLE, TableNames.SOURCES, TableNames.ACCESS, TableNames.TRANSIT, TableNames.NICS)
                         .contains(attributes.text(NftUapi.MAX_NAME_BYTES));
     }
 

@@ -59,7 +59,9 @@ public interface HostFirewall {
         }
         firewall.open(needed);
         out.println(firewall.name() + " accepts " + firewall.describe(needed));
-        config.sharedHttp().ifPresent(http -> out.println(firewall.warning(http)));
+        config.sharedHttp()
+                .filter(any -> !config.httpForMembers())
+                .ifPresent(http -> out.println(firewall.warning(http)));
         return true;
     }
 }

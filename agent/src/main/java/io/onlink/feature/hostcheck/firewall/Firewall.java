@@ -96,9 +96,9 @@ public final class Firewall {
                 .toList();
     }
 
-    /** Whether another program has rules that translate source addresses. */
-    public boolean translates() {
-        return rules.translates();
+    /** Returns whether Docker has its chains in iptables. */
+    public boolean hasDocker() {
+        return rules.hasChain("filter", "DOCKER-USER") || rules.hasChain("filter", "DOCKER");
     }
 
     /** One sentence for each part of the firewall that {@link #blocking} skips although it could drop packets. */

@@ -95,13 +95,9 @@ final class FirewallRules {
                 .toList();
     }
 
-    /** The rules of a table that is too large are not read, but it has some. */
-    boolean translates() {
-        return baseChains.stream()
-                .anyMatch(base -> base.hook() == NftUapi.NF_INET_POST_ROUTING
-                        && !base.name().table().name().equals(TableNames.NAT)
-                        && (isTooLarge(base.name().table())
-                                || !rules(base.name()).isEmpty()));
+    /** Returns whether a table of the family {@code ip} has this chain. */
+    boolean hasChain(String table, String chain) {
+        return chains.contains(new Name(new Table(NftUapi.NFPROTO_IPV4, table), chain));
     }
 
     private boolean isTooLarge(Table table) {
@@ -174,7 +170,14 @@ final class FirewallRules {
         }
         Table table = new Table(message.u8(0), NftUapi.findName(attributes, NftUapi.NFTA_TABLE));
         // These drop only what they should. The guard has a chain for each peer, and the relay one for each pair.
-        if (List.of(TableNames.GUARD, TableNames.SOURCES, TableNames.RELAY, TableNames.DNS, TableNames.ACCESS)
+        if (List.of(
+                        TableNames.GUARD,
+                        TableNames.SOURCES,
+                        TableNames.RELAY,
+                        TableNames.DNS,
+                        TableNames.ACCESS,
+                        TableNames.TRANSIT,
+                        TableNames.NICS)
                 .contains(table.name())) {
             return;
         }

@@ -68,9 +68,15 @@ public final class Fallbacks {
      * @param address its IPv4 tunnel address
      * @param features what it advertises
      * @param always whether it wants WireGuard on all paths
+     * @param relays which peers it may reach through a relay
      */
     public record Self(
-            NodeName name, WireGuardKeyPair keys, Optional<Ipv4> address, Set<Feature> features, boolean always) {}
+            NodeName name,
+            WireGuardKeyPair keys,
+            Optional<Ipv4> address,
+            Set<Feature> features,
+            boolean always,
+            RelayPolicy relays) {}
 
     /** Sends a message to a run of a peer. The message can be lost. */
     public interface Sender {
@@ -159,6 +165,7 @@ public final class Fallbacks {
 
     private Pairing pairing(PeerEntry peer, long now) {
         Pairing pairing = pairings.computeIfAbsent(peer.name(), name -> new Pairing(now));
+        pairing.mayRelay = self.relays.allows(peer);
         pairing.behindNat = peer.peer().nat().here() && !peer.peer().nat().needsRelay();
         peer.agent().ifPresent(advert -> pairing.heard(advert, now));
         return pairing;
@@ -172,7 +179,7 @@ public final class Fallbacks {
         for (Hop hop : peer.agent().isPresent() ? peer.hops() : List.<Hop>of()) {
             if (facts.inUse(peer.name(), hop.family()) == Trial.FAILS
                     && Collections.disjoint(missing, hop.peer().subnets())) {
-                return Need.RELAY;
+                return self.relays.allows(peer) ? Need.RELAY : Need.WIREGUARD;
             }
         }
         return peer.uses(way -> way.wireGuard().isPresent()) ? Need.WIREGUARD : Need.NONE;

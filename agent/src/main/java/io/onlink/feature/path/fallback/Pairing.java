@@ -24,6 +24,9 @@ final class Pairing {
     /** Whether only this node can begin the handshake of WireGuard. */
     boolean behindNat;
 
+    /** Without this, the peer's wish for a relay counts as one for WireGuard. */
+    boolean mayRelay;
+
     private long firstAnswerAt;
     private Need need = Need.NONE;
     private long neededAt;
@@ -83,7 +86,8 @@ final class Pairing {
 
     /** The larger one of the two needs. */
     Need both() {
-        return theirs == null ? need : need.or(theirs.need());
+        Need both = theirs == null ? need : need.or(theirs.need());
+        return both == Need.RELAY && !mayRelay ? Need.WIREGUARD : both;
     }
 
     /**
@@ -157,7 +161,7 @@ final class Pairing {
                         both(),
                         ours.first() || theirs.first(),
                         theirs.key(),
-                        ours.relay().or(theirs::relay)));
+                        ours.relay().or(theirs::relay).filter(any -> mayRelay)));
     }
 
     /** Whether neither node needs anything, and the peer knows. One that has never answered repeats its own offer if it has one. */

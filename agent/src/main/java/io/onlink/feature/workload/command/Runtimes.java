@@ -5,11 +5,15 @@ import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
 import io.onlink.command.system.Programs;
+import io.onlink.command.system.SettingsLock;
 import io.onlink.command.system.Undo;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.workload.ContainerRuntime;
 import io.onlink.feature.workload.Network;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -57,9 +61,19 @@ public final class Runtimes {
             throw ExitException.config(
                     "network: the agent writes the file for cni itself; run: onlink set cni=/etc/cni/net.d");
         }
-        return runtime == ContainerRuntime.PODMAN
-                ? PodmanNetwork.connect(network, agent)
-                : DockerNetwork.connect(network);
+        if (runtime == ContainerRuntime.PODMAN) {
+            return PodmanNetwork.connect(network, agent);
+        }
+        // onlink-network.service may be creating the network at the same time. Podman's network has its own lock.
+        SettingsLock lock = agent.isDefault()
+                ? SettingsLock.take(
+                        agent.runDir(),
+                        SettingsLock.PATIENCE,
+                        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
+                : null;
+        try (lock) {
+            return DockerNetwork.connect(network);
+        }
     }
 
     /** Returns a note if the network that Onlink has created is gone, as after {@code docker system prune}. */

@@ -48,6 +48,7 @@ public final class ForwardRules implements AutoCloseable {
     private final NetlinkConnection connection;
     private final List<String> links;
     private final List<NftMatch> withoutTunnel = new ArrayList<>();
+    private boolean onlyForDocker;
     /** The generation of nf_tables at which the rules were last found in place. */
     private OptionalInt intactAt = OptionalInt.empty();
 
@@ -77,6 +78,20 @@ public final class ForwardRules implements AutoCloseable {
         }
         connection = new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER));
         this.links = List.copyOf(links);
+    }
+
+    /**
+     * Limits the rules to the IP versions for which Docker has its chains. Docker's policy DROP is a side effect of its
+     * start, whereas any other such policy is the user's decision.
+     */
+    public ForwardRules onlyForDocker(boolean only) {
+        onlyForDocker = only;
+        return this;
+    }
+
+    /** Before version 27, Docker has no chain DOCKER-USER for IPv6. */
+    private static boolean hasDocker(NftReader table) throws KernelException {
+        return table.hasChain("DOCKER-USER") || table.hasChain("DOCKER");
     }
 
     private List<NftRule> rules(NftReader table, Family family) throws KernelException {
@@ -138,6 +153,9 @@ public final class ForwardRules implements AutoCloseable {
     private boolean ensure(Family family) throws KernelException {
         NftReader reader = reader(family);
         if (!reader.hasChain(JUMP.chain())) {
+            return false;
+        } else if (onlyForDocker && !hasDocker(reader)) {
+            remove(family);
             return false;
         }
         List<NftRule> rules = rules(reader, family);

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param bridge the link whose packets must not have loopback addresses; may be empty
  * @param containers their packets enter the mesh with the tunnel address. Only direct routes need this, because a runtime masquerades
  *     with the address of the outgoing link
+ * @param entrances who may open a connection to the subnets without a published port
  */
 public record NatScope(
         List<Prefix> subnets,
@@ -25,7 +26,17 @@ public record NatScope(
         List<Prefix> remoteLans,
         List<String> links,
         String bridge,
-        ContainerBridges containers) {
+        ContainerBridges containers,
+        Entrances entrances) {
+
+    /**
+     * The ways on which a new connection may reach the subnets.
+     *
+     * @param links the links of the mesh and of this host's workloads; a final {@code +} stands for any ending
+     * @param sources the sources that may arrive on any link: subnets behind a link of the user's, and all peers if
+     *     direct routes bring their packets without a tunnel
+     */
+    public record Entrances(List<String> links, List<Prefix> sources) {}
 
     /** The links without those of direct routes, which come last and also carry other traffic. */
     List<String> tunnels() {

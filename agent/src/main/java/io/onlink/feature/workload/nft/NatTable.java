@@ -47,6 +47,7 @@ import java.util.stream.Stream;
  *       peer's guard drops them: a neighbour of this host cannot enter the mesh.
  *   <li>Packets from the mesh to a LAN of this node are masqueraded, so that the LAN needs no route back. The LAN cannot
  *       begin a connection into the mesh.
+ *   <li>A machine outside the mesh reaches the subnets only through published ports, as behind any NAT router.
  * </ul>
  */
 public final class NatTable implements AutoCloseable {
@@ -70,6 +71,8 @@ public final class NatTable implements AutoCloseable {
     private static final String INTO_MESH = "into_mesh";
     private static final String AS_TUNNEL = "as_tunnel";
     private static final String INVALID = "untranslated";
+    private static final String NOT_ESTABLISHED = "not_established";
+    private static final String TO_SUBNET = "to_subnet";
     private static final String AT_BOOT = "at_boot";
     /** Before connection tracking, which gives replies to a published port their loopback address back. */
     private static final NftChain FROM_BRIDGE = new NftChain("from_bridge", NftUapi.NF_INET_PRE_ROUTING, -300);
@@ -147,16 +150,24 @@ public final class NatTable implements AutoCloseable {
     /** The kernel translates no packet that fits no tracked connection, such as a late FIN. It would leave with its inner address. */
     private static void addDrops(NatScope scope, BiConsumer<String, NftMatch> add) {
         String forward = MssClamp.FORWARD.name();
+        // Packets of established connections pay for only one rule.
+        add.accept(
+                forward,
+                ANY.tracked(NftUapi.NFT_CT_STATE, NftUapi.NF_CT_STATE_NEW | NftUapi.NF_CT_STATE_INVALID)
+                        .then(jump(NOT_ESTABLISHED)));
+        addToSubnets(scope, add);
         if (scope.links().isEmpty()) {
             // Until the agent has written its routes, packets for the mesh would follow the default route.
             scope.subnets()
-                    .forEach(subnet -> add.accept(forward, to(ANY, subnet).accept()));
-            scope.subnets().forEach(subnet -> add.accept(forward, from(subnet).then(jump(AT_BOOT))));
+                    .forEach(subnet ->
+                            add.accept(NOT_ESTABLISHED, to(ANY, subnet).accept()));
+            scope.subnets()
+                    .forEach(subnet -> add.accept(NOT_ESTABLISHED, from(subnet).then(jump(AT_BOOT))));
             scope.overlay()
                     .forEach(prefix -> add.accept(AT_BOOT, to(ANY, prefix).then(NftExpression.DROP)));
         }
         add.accept(
-                forward,
+                NOT_ESTABLISHED,
                 ANY.tracked(NftUapi.NFT_CT_STATE, NftUapi.NF_CT_STATE_INVALID).then(goTo(INVALID)));
         Stream.concat(scope.overlay().stream(), NOT_ROUTED.stream())
                 .forEach(prefix -> add.accept(INVALID, to(ANY, prefix).accept()));
@@ -168,6 +179,18 @@ public final class NatTable implements AutoCloseable {
         }
         scope.tunnels().forEach(link -> add.accept(INVALID, through(link).accept()));
         scope.subnets().forEach(subnet -> add.accept(INVALID, from(subnet).then(NftExpression.DROP)));
+    }
+
+    private static void addToSubnets(NatScope scope, BiConsumer<String, NftMatch> add) {
+        NftExpression admit = NftExpression.verdict(NftUapi.NFT_RETURN, "");
+        scope.subnets()
+                .forEach(subnet -> add.accept(NOT_ESTABLISHED, to(ANY, subnet).then(jump(TO_SUBNET))));
+        NftMatch.from(scope.entrances().links(), admit).forEach(match -> add.accept(TO_SUBNET, match));
+        add.accept(TO_SUBNET, DNAT.then(admit));
+        scope.entrances()
+                .sources()
+                .forEach(prefix -> add.accept(TO_SUBNET, from(prefix).then(admit)));
+        add.accept(TO_SUBNET, ANY.then(NftExpression.DROP));
     }
 
     private static void addToLans(NatScope scope, BiConsumer<String, NftMatch> add) {

@@ -211,7 +211,7 @@ class LinkPlanTest {
 
     @Test
     void forwardingIsEnabledOnlyIfRequested() {
-        assertThat(changes(want(0, ""), false, ETH0, TUNNEL)).containsExactly("sysctl -w net.ipv4.ip_forward=1");
+        assertThat(changes(want(0, ""), false, ETH0, TUNNEL)).containsExactly("sysctl -w net.ipv4.ip_forward=2");
         TunnelSettings without = new TunnelSettings(
                 "tunl0", List.of(Prefix.parse("10.42.1.0/24")), Ipv4.parse("172.16.165.33"), 0, "", false);
         assertThat(changes(without, false, ETH0, TUNNEL)).isEmpty();

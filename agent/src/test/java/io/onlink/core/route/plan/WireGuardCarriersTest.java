@@ -237,7 +237,7 @@ class WireGuardCarriersTest implements PathFacts {
         trials(Trial.STABLE, Trial.PASSES, Trial.UNKNOWN);
         agreed = Optional.of(new Fallback(Need.WIREGUARD, true, KEY, Optional.empty()));
         assertThat(carrier()).isEqualTo("wireguard");
-        restart();
+        restart("--wireguard=never", "--relay=off");
         assertThat(carrier()).isEqualTo("ipip");
         assertThat(wg()).isEqualTo("ol-wg peer C endpoint 192.0.2.3:5118 allowed-ips 10.42.3.0/24\n");
         now += DevicePlan.LINGER.toNanos();
@@ -248,7 +248,7 @@ class WireGuardCarriersTest implements PathFacts {
     @Test
     void linksGoWithoutTheSettings() throws Exception {
         relay();
-        restart();
+        restart("--wireguard=never", "--relay=off");
         assertThat(pass().plan().guardRules())
                 .contains(new GuardRule.Authenticated("ol-relay"), new GuardRule.Authenticated("ol-wg"));
         now += DevicePlan.LINGER.toNanos();

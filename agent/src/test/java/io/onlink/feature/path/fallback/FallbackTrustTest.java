@@ -14,6 +14,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.KeyedClaim;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Stored;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.Hops;
 import io.onlink.core.route.ReconcileResult;
@@ -48,6 +49,7 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
     private final List<Host> peers = new ArrayList<>(List.of(b, c, d));
     private final Relay relay = new Relay(this, 5);
     private Set<RelayedPair> forwarded = Set.of();
+    private RelayPolicy policy = RelayPolicy.always();
     private Fallbacks fallbacks;
     private FallbackChannel channel;
     private PeerIndex index;
@@ -144,7 +146,7 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
         channel = new FallbackChannel(
                 a.keys, a.boot, Optional.of(a.address), relay, (to, payload, attempt) -> deliver(to, payload));
         fallbacks = new Fallbacks(
-                new Fallbacks.Self(a.name, a.keys.wireGuard(), Optional.of(a.address), a.features, always),
+                new Fallbacks.Self(a.name, a.keys.wireGuard(), Optional.of(a.address), a.features, always, policy),
                 this,
                 this::lacksEsp,
                 channel,
@@ -182,6 +184,26 @@ public class FallbackTrustTest implements PathFacts, RelayKernel {
 
     private Optional<UdpEndpoint> relayTo(Host peer) {
         return agreedWith(peer).orElseThrow().relay();
+    }
+
+    @Test
+    void repairRelaysOnlyAPathThatHasWorked() {
+        List<String> stored = new ArrayList<>();
+        new RelayPolicy(false, new Stored<>(List.of(), stored::addAll))
+                .answered(index.named(c.name).orElseThrow());
+        assertThat(stored).containsExactly("c 192.0.2.3");
+        policy = new RelayPolicy(false, new Stored<>(stored, list -> {}));
+        b.path = Trial.FAILS;
+        c.path = Trial.FAILS;
+        start(false);
+
+        b.offers(new Offer(Need.RELAY, false, b.key(), Optional.of(b.address), Optional.of(d.port())));
+        assertThat(agreedWith(b).map(Fallback::need)).contains(Need.WIREGUARD);
+        assertThat(relayTo(b)).isEmpty();
+        assertThat(d.inbox).isEmpty();
+
+        c.offers(Need.RELAY, c.key());
+        assertThat(d.inbox).containsExactly(new PathMessage.Request(a.address, c.address));
     }
 
     @Test

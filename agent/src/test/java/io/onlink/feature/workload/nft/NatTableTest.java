@@ -32,7 +32,8 @@ class NatTableTest {
                 List.of(Prefix.parse("192.168.0.0/16")),
                 List.of("tunl1", "ol-+"),
                 "mybr0",
-                new ContainerBridges(List.of("docker0"), List.of()));
+                new ContainerBridges(List.of("docker0"), List.of()),
+                new NatScope.Entrances(List.of("tunl1", "ol-+", "mybr0"), List.of()));
     }
 
     /** Another program translates all packets to 192.0.2.99 or 2001:db8::99, and has a service at 10.96.0.1. */
