@@ -26,7 +26,8 @@ class InvitationPageTest {
     /** This node first, so that the mesh can be joined before others have. A silent peer is no seed. */
     @Test
     void seedsAreLiveMembers() throws Exception {
-        assertThat(page(0)).isEqualTo("seed=172.16.0.1\noverlay-cidr=10.50.0.0/16\nkey-file=/etc/onlink/key\n");
+        assertThat(page(0))
+                .isEqualTo("seed=172.16.0.1\noverlay-cidr=10.50.0.0/16\nwireguard=auto\nkey-file=/etc/onlink/key\n");
         assertThat(page(9, "--gossip-port=6000", "--bridge=br7", "--mtu=1400", "--authority=/a", "--grant=/g"))
                 .isEqualTo("""
                         seed=172.16.0.1:6000
@@ -37,6 +38,7 @@ class InvitationPageTest {
                         gossip-port=6000
                         mtu=1400
                         bridge=br7
+                        wireguard=auto
                         key-file=/etc/onlink/key
                         authority=/a
                         """);
