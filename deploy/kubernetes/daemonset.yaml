@@ -107,8 +107,6 @@ spec:
             - name: ONLINK_SEED
               valueFrom:
                 configMapKeyRef: {name: onlink-seeds, key: seeds, optional: true}
-            - name: ONLINK_HTTP
-              value: $(ONLINK_NODE_IP):5115
             - {name: ONLINK_CONFIG, value: /var/lib/onlink/kubernetes.yaml}
             - {name: ONLINK_KUBERNETES, value: "true"}
             - {name: ONLINK_CNI, value: /etc/cni/net.d}
