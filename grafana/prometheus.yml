@@ -6,5 +6,5 @@ rule_files: [onlink.rules.yml]
 scrape_configs:
   - job_name: onlink
     http_sd_configs:
-      - url: http://192.0.2.1:5115/targets
+      - url: http://172.16.0.1:5115/targets
         refresh_interval: 15s

@@ -180,8 +180,8 @@ final class CommandTable {
                         Print an invitation for another host. It is as secret as the mesh key.
                         With grants, run it on the authority's host with a name and an address. It then chooses free subnets.
                         $ onlink invite | ssh root@NEW-HOST onlink join
-                        $ onlink invite web-1 192.0.2.2 | ssh root@192.0.2.2 onlink join
-                        $ onlink invite web-1 192.0.2.9 --replace | ssh root@192.0.2.9 onlink join"""),
+                        $ onlink invite web-1 172.16.0.2 | ssh root@172.16.0.2 onlink join
+                        $ onlink invite web-1 172.16.0.9 --replace | ssh root@172.16.0.9 onlink join"""),
                 new Command(
                         "join",
                         Command.INVITED,
@@ -245,7 +245,7 @@ final class CommandTable {
                         If that fails, it restores the old settings. For a setting that all hosts share, it prints the command for the others.
                         $ onlink set                    # the commands for metrics, IPv6, names and encryption
                         $ onlink set encrypt=prefer names=true
-                        $ onlink set seed+=192.0.2.7"""),
+                        $ onlink set seed+=172.16.0.7"""),
                 new Command("reset", Command.TAKE_OUT, with(CLEANUP, Options.YES), ResetCommand::run, """
                         Leave the mesh for good, and delete this host's settings, key and state.
                         Tells the other hosts, also if the agent is stopped. If none answers, it says so first.
@@ -328,7 +328,7 @@ final class CommandTable {
                 Connects this host to an IPIP mesh: keeps routes to the subnets of all other nodes.
                 'onlink help' lists the common commands, and 'onlink help --all' lists all.
                 $ (umask 077; onlink keygen > /etc/onlink/key)          # once; copy the file to each host
-                $ onlink agent --seed 192.0.2.1 --subnet 10.42.2.0/24   # on each host, with its own subnet
+                $ onlink agent --seed 172.16.0.1                        # on each host
                 $ onlink status                                         # does it work?
                 $ onlink monitoring /srv/monitoring                     # Prometheus and Grafana
                 $ onlink reset                                          # this host goes for good

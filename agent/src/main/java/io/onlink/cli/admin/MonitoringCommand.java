@@ -40,7 +40,7 @@ public final class MonitoringCommand {
 
     private static final String SERVED_RUNBOOKS = "http://127.0.0.1:9090/user";
     private static final List<Integer> PORTS = List.of(9090, 3000);
-    private static final String TARGETS = "http://192.0.2.1:5115/targets";
+    private static final String TARGETS = "http://172.16.0.1:5115/targets";
 
     private MonitoringCommand() {}
 
