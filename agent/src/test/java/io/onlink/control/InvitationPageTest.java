@@ -42,7 +42,7 @@ class InvitationPageTest {
                         key-file=/etc/onlink/key
                         authority=/a
                         """);
-        assertThat(page(0, "--insecure")).endsWith("\ninsecure=true\n");
+        assertThat(page(0, "--insecure")).contains("\ninsecure=true\n").doesNotContain("key-file");
     }
 
     @Test

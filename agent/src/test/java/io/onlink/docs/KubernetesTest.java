@@ -107,8 +107,9 @@ class KubernetesTest {
         assertThat(config.kubernetes()).isTrue();
         assertThat(config.masquerade()).isTrue();
         assertThat(config.forwardRules()).isTrue();
+        assertThat(config.httpForMembers()).isTrue();
         assertThat(config.http().orElseThrow())
-                .hasToString("192.0.2.11:" + agent.getPorts().get(0).getContainerPort());
+                .hasToString("node-ip:" + agent.getPorts().get(0).getContainerPort());
         assertThat(agent.getVolumeMounts())
                 .map(mount -> Path.of(mount.getMountPath()))
                 .contains(
@@ -130,10 +131,9 @@ class KubernetesTest {
         variables.replaceAll((name, value) -> value.replaceFirst("^192.0.2.11(?!,)", ""));
         Config config = FreshHost.reader().read(List.of(), variables);
         assertThat(config.nodeIp()).isEmpty();
-        assertThat(config.http().orElseThrow()).hasToString("127.0.0.1:5115");
 
         assertThatThrownBy(() -> FreshHost.reader().read(List.of("--kubernetes=false"), variables))
-                .hasMessageContainingAll("has an empty value", "has no address");
+                .hasMessageContaining("has an empty value");
     }
 
     @Test

@@ -238,11 +238,7 @@ public final class ConfigReader {
                 values.one(Setting.INSECURE, ValueParser::bool, false),
                 values.one(Setting.ACCEPT_KEYS, ValueParser::bool, false),
                 values.oneUnless(
-                        "off",
-                        Setting.HTTP,
-                        text -> text.equals("auto")
-                                ? Listen.METRICS
-                                : Listen.parse(noAddress && text.startsWith(":") ? "127.0.0.1" + text : text)),
+                        "off", Setting.HTTP, text -> text.equals("auto") ? Listen.METRICS : Listen.parse(text)),
                 values.one(Setting.METRICS_PEER_SERIES, ValueParser::peerSeries, 0),
                 values.one(Setting.TUNNEL, ValueParser::linkName, ""),
                 values.one(Setting.MTU, ValueParser::mtu, OptionalInt.empty()),
