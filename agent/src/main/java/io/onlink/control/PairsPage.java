@@ -40,7 +40,9 @@ final class PairsPage {
     /** In a small mesh, a host that lists no path to another one has no route there. */
     private static List<PeerPath> paths(Host from, Survey survey) {
         Map<String, PeerPath> paths = new TreeMap<>();
-        from.report().ifPresent(report -> report.paths().forEach(path -> paths.put(path.peer(), path)));
+        from.report()
+                .ifPresent(report ->
+                        report.paths().forEach(path -> paths.put(path.peer(), withCause(path, from, survey))));
         if (from.report().filter(Report::allPaths).isPresent() && survey.hosts().size() <= Report.MAX_PATHS) {
             survey.withSubnets().stream()
                     .filter(to -> !to.name().equals(from.name())
@@ -49,6 +51,22 @@ final class PairsPage {
                             to.name(), PeerPath.unrouted(to.name(), from.name() + " does not know that host")));
         }
         return List.copyOf(paths.values());
+    }
+
+    /** To the probes of the sender, a peer without a route back looks like a firewall. */
+    private static PeerPath withCause(PeerPath path, Host from, Survey survey) {
+        if (!path.isBad() || path.up() || path.isUnrouted()) {
+            return path;
+        }
+        return survey.hosts().stream()
+                .filter(to -> to.name().equals(path.peer()))
+                .flatMap(to -> to.report().stream())
+                .flatMap(report -> report.paths().stream())
+                .filter(back -> back.peer().equals(from.name()) && back.isUnrouted())
+                .findFirst()
+                .map(back ->
+                        PeerPath.unrouted(path.peer(), path.peer() + " has no route back, and says: " + back.text()))
+                .orElse(path);
     }
 
     /** Bad paths of a host that are not listed. In a large mesh, these include the hosts that it does not know. */

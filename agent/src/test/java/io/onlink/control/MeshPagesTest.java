@@ -192,6 +192,16 @@ class MeshPagesTest {
     }
 
     @Test
+    void pathToAHostThatRefusesTheSubnetDoesNotBlameAFirewall() {
+        Survey survey = mesh(
+                host(1, PREFER, USUAL, 0, "", path("h2", PathVerdict.PROTOCOL_4_DROPPED, false)),
+                host(2, PREFER, USUAL, 0, "", PeerPath.unrouted("h1", "its claim is refused")));
+
+        assertThat(PairsPage.text(survey)).contains("h1 to h2: h2 has no route back, and says: its claim is refused");
+        assertThat(PairsPage.json(survey)).doesNotContain("protocol_4_dropped");
+    }
+
+    @Test
     void largeMeshGetsOnlyItsBadPaths() {
         List<Host> hosts = IntStream.rangeClosed(1, 200)
                 .mapToObj(number -> Host.reporting(
