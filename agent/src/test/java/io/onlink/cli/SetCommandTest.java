@@ -65,6 +65,18 @@ class SetCommandTest {
     }
 
     @Test
+    void subnetThatBecomesFixedKeepsWhatItsWorkloadsUse() throws IOException {
+        String auto = "node-name: a\nseed: b\ninsecure: true\noverlay-unreachable: false\n";
+        Files.writeString(file, auto);
+
+        assertThat(run("set --force subnet=10.50.7.0/24")).as(printed()).isZero();
+
+        assertThat(file)
+                .hasContent(
+                        auto + "subnet: 10.50.7.0/24\noverlay-cidr: 10.50.0.0/16\nbridge: mybr0\nmasquerade: true\n");
+    }
+
+    @Test
     void unsetUndoesSet() throws IOException {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
 

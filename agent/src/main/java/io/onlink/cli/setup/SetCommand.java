@@ -133,6 +133,16 @@ public final class SetCommand {
         }
     }
 
+    /** A fixed subnet has other defaults. So a host that gives up its automatic subnet names what its workloads use. */
+    private void keepDefaultsOfAutomaticSubnet(Config before) {
+        List<String> subnets = changes.getOrDefault(Setting.SUBNET.key(), List.of());
+        if (before.autoSubnet().isPresent() && subnets.stream().anyMatch(one -> !one.startsWith("auto"))) {
+            Stream.of(Setting.OVERLAY_CIDR, Setting.OVERLAY_UNREACHABLE, Setting.BRIDGE, Setting.MASQUERADE)
+                    .filter(setting -> !before.isSet(setting))
+                    .forEach(setting -> changes.putIfAbsent(setting.key(), List.of(before.text(setting))));
+        }
+    }
+
     private int run() throws ConfigException, ExitException {
         outcome.put("changes", List.of());
         HostSettings settings = new HostSettings(call);
@@ -203,6 +213,7 @@ public final class SetCommand {
     private void changeFlags(AgentFlags flags, RunMode mode) throws ConfigException, ExitException {
         Config before = flags.config();
         resolveAssignments(() -> before);
+        keepDefaultsOfAutomaticSubnet(before);
         AgentFlags changed = flags.with(changes);
         Config after = changed.config();
         if (changes.isEmpty() && assignments.isEmpty()) {
@@ -228,6 +239,7 @@ public final class SetCommand {
     private void change(Path file) throws ConfigException, ExitException {
         SettingsInUse inUse = SettingsInUse.of(call, file);
         resolveAssignments(() -> new SettingsEdit(file, Map.of()).after(inUse.environment()));
+        new SettingsEdit(file, Map.of()).before(inUse.environment()).ifPresent(this::keepDefaultsOfAutomaticSubnet);
         SettingsEdit edit = new SettingsEdit(file, changes);
         checkKeys(file, inUse);
         Config after = edit.after(inUse.environment());
