@@ -336,8 +336,8 @@ class OnlinkCommandTest {
         assertThat(printed(err).lines())
                 .hasSize(2)
                 .containsOnly("onlink: no agent is running at " + directory
-                        + "; to start the agent, run 'onlink agent' with the flags that it needs, or give its"
-                        + " --run-dir");
+                        + "; to start the agent, run 'onlink agent' with the flags that it needs, or give the"
+                        + " agent's --run-dir");
     }
 
     @Test
@@ -350,7 +350,7 @@ class OnlinkCommandTest {
                 .hasSize(2)
                 .containsOnly("onlink: no agent is running at " + directory + "; this host has no settings yet: run"
                         + " 'onlink agent' with a seed list, start a mesh with 'onlink init', or join one with"
-                        + " 'onlink join', or give its --run-dir");
+                        + " 'onlink join', or give the agent's --run-dir");
     }
 
     @ParameterizedTest

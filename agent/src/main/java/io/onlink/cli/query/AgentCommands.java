@@ -129,7 +129,7 @@ public final class AgentCommands {
         new AgentClient(
                         agent,
                         () -> "'onlink reset' leaves for good without it. Otherwise remove its routes with"
-                                + " 'onlink cleanup', or give its --run-dir")
+                                + " 'onlink cleanup', or give the agent's --run-dir")
                 .leave()
                 .print(call.out());
         if (agent.isDefault() && Service.state("UnitFileState").equals("enabled")) {

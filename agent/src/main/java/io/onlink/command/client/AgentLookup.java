@@ -90,7 +90,7 @@ public final class AgentLookup {
         return cause.isPresent() && cause.get().code() == Code.REMOVED
                 ? cause.get().toString()
                 : cause.map(problem -> problem + "\nThen ").orElse("") + howToStart(call, agent)
-                        + ", or give its --run-dir";
+                        + ", or give the agent's --run-dir";
     }
 
     /** Returns why this host's agent is not in the mesh, if the host's files or systemd show it. */
