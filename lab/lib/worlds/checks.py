@@ -305,9 +305,11 @@ def transit(mesh: Mesh, step: Step) -> Iterator[str]:
 
 def forgeries(mesh: Mesh, host: Host, peer: Host) -> Iterator[tuple[str, str]]:
     """What a stranger sends through a host: the source, and the container that must not get it."""
+    # On a direct route, the packets of a peer look like those of a stranger.
+    direct = mesh.switched.get("direct", "auto" if mesh.world.direct else "off") == "auto"
     for own, other in zip(host.subnets, peer.subnets, strict=False):
         yield str(own[9]), str(other[2])
-        if mesh.world.encrypt == "require" or not (mesh.world.direct or host.node.release):
+        if mesh.world.encrypt == "require" or not (direct or host.node.release):
             yield str(other[9]), str(own[2])
         if not host.node.release:
             yield neighbour(mesh, host) if own.version == 4 else "2001:db8::9", str(own[2])
