@@ -74,6 +74,13 @@ class SetCommandTest {
         assertThat(file)
                 .hasContent(
                         auto + "subnet: 10.50.7.0/24\noverlay-cidr: 10.50.0.0/16\nbridge: mybr0\nmasquerade: true\n");
+        assertThat(printed()).doesNotContain("other hosts");
+
+        Files.writeString(file, auto);
+        assertThat(run("set --force subnet=10.50.7.0/24 bridge=none"))
+                .as(printed())
+                .isZero();
+        assertThat(file).content().doesNotContain("masquerade");
     }
 
     @Test

@@ -70,6 +70,9 @@ public final class SetCommand {
 
     private final List<Assignment> assignments = new ArrayList<>();
 
+    /** These changes only name values that this host already has, so they concern no other host. */
+    private final List<String> kept = new ArrayList<>();
+
     private SetCommand(Invocation call, Outcome outcome, Preflight preflight) throws ExitException {
         this.call = call;
         this.outcome = outcome;
@@ -136,10 +139,16 @@ public final class SetCommand {
     /** A fixed subnet has other defaults. So a host that gives up its automatic subnet names what its workloads use. */
     private void keepDefaultsOfAutomaticSubnet(Config before) {
         List<String> subnets = changes.getOrDefault(Setting.SUBNET.key(), List.of());
-        if (before.autoSubnet().isPresent() && subnets.stream().anyMatch(one -> !one.startsWith("auto"))) {
-            Stream.of(Setting.OVERLAY_CIDR, Setting.OVERLAY_UNREACHABLE, Setting.BRIDGE, Setting.MASQUERADE)
-                    .filter(setting -> !before.isSet(setting))
-                    .forEach(setting -> changes.putIfAbsent(setting.key(), List.of(before.text(setting))));
+        if (before.autoSubnet().isEmpty() || subnets.stream().allMatch(one -> one.startsWith("auto"))) {
+            return;
+        }
+        List<Setting> settings = List.of("none").equals(changes.get(Setting.BRIDGE.key()))
+                ? List.of(Setting.OVERLAY_CIDR)
+                : List.of(Setting.OVERLAY_CIDR, Setting.OVERLAY_UNREACHABLE, Setting.BRIDGE, Setting.MASQUERADE);
+        for (Setting setting : settings) {
+            if (!before.isSet(setting) && changes.putIfAbsent(setting.key(), List.of(before.text(setting))) == null) {
+                kept.add(setting.key());
+            }
         }
     }
 
@@ -432,7 +441,9 @@ public final class SetCommand {
         Rollout rollout = new Rollout(call, after, assignments);
         List<Setting> meshWide = rollout.meshWide(Stream.concat(
                 assignments.stream().map(Assignment::setting),
-                changes.keySet().stream().flatMap(key -> Setting.ofKey(key).stream())));
+                changes.keySet().stream()
+                        .filter(key -> !kept.contains(key))
+                        .flatMap(key -> Setting.ofKey(key).stream())));
         if (meshWide.isEmpty()) {
             return;
         }
