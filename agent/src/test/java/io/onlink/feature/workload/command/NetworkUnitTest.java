@@ -14,14 +14,14 @@ class NetworkUnitTest {
     @TempDir
     Path directory;
 
-    /** Returns how often the step has asked for the network, if that many attempts fail. */
-    private int attempts(int failures) throws IOException {
+    /** Returns how often the step has asked for the network, if that many attempts exit with the status. */
+    private int attempts(int failures, int status) throws IOException {
         Path calls = directory.resolve("calls");
         Files.writeString(directory.resolve("subnet.env"), "MESH_BRIDGE=mybr0\nMESH_MASQUERADE=true\n");
         Path onlink = Files.writeString(
                 directory.resolve("onlink"),
-                "#!/bin/sh\n[ $1 = network ] || exec echo none\necho >>%s\n[ $(wc -l <%s) -gt %d ] || exit 69\n"
-                        .formatted(calls, calls, failures));
+                "#!/bin/sh\n[ $1 = network ] || exec echo none\necho >>%s\n[ $(wc -l <%s) -gt %d ] || exit %d\n"
+                        .formatted(calls, calls, failures, status));
         assertThat(onlink.toFile().setExecutable(true)).isTrue();
         String step = "sleep() { :; }; command() { [ $2 = podman ]; }; . src/main/launcher/onlink-units";
 
@@ -32,11 +32,16 @@ class NetworkUnitTest {
 
     @Test
     void asksAgainUntilTheAgentAnswers() throws IOException {
-        assertThat(attempts(2)).isEqualTo(3);
+        assertThat(attempts(2, 69)).isEqualTo(3);
     }
 
     @Test
     void givesUpIfTheFailureLasts() throws IOException {
-        assertThat(attempts(100)).isEqualTo(6);
+        assertThat(attempts(100, 69)).isEqualTo(6);
+    }
+
+    @Test
+    void doesNotRepeatARefusal() throws IOException {
+        assertThat(attempts(100, 1)).isEqualTo(1);
     }
 }
