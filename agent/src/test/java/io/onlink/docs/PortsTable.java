@@ -30,7 +30,9 @@ final class PortsTable {
     static String all() {
         return HEAD
                 + rows(PortsTable::outer, Outer.ESP)
-                + row("TCP port " + Listen.METRICS.port(), "health and metrics; by default on loopback only")
+                + row(
+                        "TCP port " + Listen.METRICS.port(),
+                        "health and metrics; by default only for members and this host's workloads")
                 + row(
                         "TCP port " + Seed.DEFAULT_PORT + " inside the tunnel",
                         "a sign of life from a host whose agent is silent")

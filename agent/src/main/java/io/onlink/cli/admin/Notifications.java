@@ -87,7 +87,7 @@ record Notifications(Kind kind, URI url) {
             return NONE;
         }
         String flag = "--" + kind.word() + ": ";
-        String form = "; give one such as " + (kind == Kind.WEBHOOK ? EXAMPLE : "http://192.0.2.9:9093") + ", or none";
+        String form = "; give one such as " + (kind == Kind.WEBHOOK ? EXAMPLE : "http://172.16.0.9:9093") + ", or none";
         URI url;
         try {
             url = new URI(new URI(text).toASCIIString());
