@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *
  * @param differences the settings that should be equal on all hosts
  * @param variations the settings for which a host may have its own value
- * @param named the values that somebody has named, with only the hosts on which they are named
+ * @param named the values that a user has named, with only the hosts on which they are named
  */
 record Comparison(
         Map<String, Map<String, List<String>>> differences,
@@ -133,7 +133,7 @@ record Comparison(
         } else if (setting == Setting.AUTHORITY) {
             return List.of("give these hosts the same file authority.pub, and restart their agents");
         }
-        // A value that somebody has chosen wins over any number of defaults.
+        // A value that a user has chosen wins over any number of defaults.
         Map<String, List<String>> chosen = named.getOrDefault(key, Map.of());
         if (chosen.isEmpty()) {
             return List.of(

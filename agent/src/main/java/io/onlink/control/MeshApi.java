@@ -91,7 +91,7 @@ public final class MeshApi implements Subsystem {
      * @param status supplies this host's status
      * @param otherKeys supplies the addresses from which gossip with an unknown key has come in the last hour
      * @param settings supplies this host's values of the settings that should be equal on all hosts
-     * @param defaults the keys of the settings that nobody has named on this host
+     * @param defaults the keys of the settings that are not named on this host
      * @param probes says which peers do not answer through the tunnel
      */
     public MeshApi(

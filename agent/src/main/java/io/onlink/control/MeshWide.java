@@ -44,7 +44,7 @@ public final class MeshWide {
         return values;
     }
 
-    /** Returns the keys of the settings that nobody has named on this host. */
+    /** Returns the keys of the settings that are not named on this host. */
     public static Set<String> defaults(Config config) {
         return Stream.of(Setting.values())
                 .filter(setting -> !config.isSet(setting))

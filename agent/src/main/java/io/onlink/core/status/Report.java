@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param problemCode the code of the most important problem; empty if there is none
  * @param problem the text of that problem
  * @param settings by name, its values of the settings that nodes share, and the fingerprints of its keys
- * @param defaults the keys of those settings that nobody has named there
+ * @param defaults the keys of those settings that are not named there
  * @param peers the number of its peers
  * @param reached the number of peers that answer through the tunnel
  * @param encrypted the number of peers with which it encrypts

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Keeps this host from becoming a router between its other networks.
  *
  * <p>The mesh needs IP forwarding, but the kernel then forwards between all links. So the {@link TransitTable} drops
- * that transit traffic for as long as nobody else has asked for forwarding, which the {@link ForwardingSwitch} tells.
+ * that transit traffic for as long as no other program has asked for forwarding; see {@link ForwardingSwitch}.
  * As a {@link Protection}, this class writes the table before a pass turns forwarding on. Any thread may call it.
  */
 public final class Transit implements Protection, AutoCloseable {
