@@ -58,7 +58,7 @@ public final class DefaultOverlay {
     }
 
     /**
-     * Returns why this host must not begin to use a range that are not named. It cannot choose another one by
+     * Returns why this host must not begin to use a range that no user has named. It cannot choose another one by
      * itself, because all hosts need the same range.
      */
     public static Optional<String> objection(Config config, LinuxKernel kernel) throws KernelException {
