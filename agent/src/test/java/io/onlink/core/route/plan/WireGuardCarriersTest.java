@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -56,6 +57,7 @@ class WireGuardCarriersTest implements PathFacts {
     private Optional<Fallback> agreed = Optional.empty();
     private List<Peer> peers = List.of(B, C);
     private List<Peer> absent = List.of();
+    private OptionalInt measured = OptionalInt.of(0);
     private boolean adopting;
     private boolean agentHeard = true;
     private long now;
@@ -90,6 +92,11 @@ class WireGuardCarriersTest implements PathFacts {
     @Override
     public Trial trial(NodeName peer, Family family, int carrier) {
         return trials.getOrDefault(carrier, Trial.UNKNOWN);
+    }
+
+    @Override
+    public OptionalInt mtu(Peer peer, Family family, String link) {
+        return measured;
     }
 
     private void trials(Trial tunnel, Trial wireGuard, Trial relay) {
@@ -191,6 +198,18 @@ class WireGuardCarriersTest implements PathFacts {
                 .containsExactly(
                         Tuple.tuple("ipip", true), Tuple.tuple("wireguard", false), Tuple.tuple("relay", false));
         assertThat(pass().workloadMtu()).isEqualTo(1440);
+    }
+
+    /** The path MTU of the installed route is already without the headers of that carrier. */
+    @Test
+    void restartWithoutTheCarrierInUseDoesNotLowerThePathMtu() throws Exception {
+        measured = OptionalInt.of(1300);
+        relay();
+        restart("--wireguard=never", "--relay=off");
+        measured = OptionalInt.empty();
+        assertThat(pass().hops().get(1))
+                .extracting(Hop::carrier, hop -> hop.peer().mtu())
+                .containsExactly("ipip", 1300);
     }
 
     @Test
