@@ -79,7 +79,7 @@ final class CarrierChoice {
         int measured = facts.mtu(peer, family, way.via().link())
                 .orElseGet(() -> installed
                         .filter(route -> !bridged || route.mtu() != carriers.smallestMtu(common))
-                        .map(route -> inheritedMtu(route, way, ways, links))
+                        .map(route -> inheritedMtu(route, way, ways, links, tunnelMtu))
                         .orElse(0));
         int mtu = measured == 0 ? max : Math.min(max, Math.max(family.minMtu(), measured));
         return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
@@ -115,21 +115,21 @@ final class CarrierChoice {
 
     /**
      * Returns the path MTU for {@code way}, derived from the MTU of the installed route; 0 if that route has none. The
-     * route may use another of the peer's {@code ways}, so the difference in overhead is applied. A tunnel that the
-     * settings no longer have passes its MTU on unchanged.
+     * route may use another of the peer's {@code ways}, so the difference in overhead is applied. If the settings
+     * no longer have its tunnel, the MTU of that link gives the overhead.
      */
-    private static int inheritedMtu(Route installed, Way way, List<Way> ways, Map<String, Link> links) {
+    private static int inheritedMtu(Route installed, Way way, List<Way> ways, Map<String, Link> links, int tunnelMtu) {
         if (installed.mtu() == 0) {
             return 0;
         }
-        int overhead = way.carrier().format().overhead();
         Link link = links.get(installed.via().link());
+        int former = link == null || link.tunnel().device().isEmpty() ? 0 : tunnelMtu + LinkPlan.OVERHEAD - link.mtu();
         int before = ways.stream()
                 .filter(one -> one.via().link().equals(installed.via().link()))
                 .mapToInt(one -> one.carrier().format().overhead())
                 .findFirst()
-                .orElse(link != null && link.tunnel().device().isPresent() ? overhead : 0);
-        return installed.mtu() + before - overhead;
+                .orElse(former);
+        return installed.mtu() + before - way.carrier().format().overhead();
     }
 
     /** Returns the ways whose links are set up, so that they can carry packets; the best one for each carrier id. */
