@@ -87,6 +87,9 @@ public final class Paths implements ProbeResults {
         settings.probed()
                 .forEach(subnet -> families.put(
                         subnet.family(), new Probes(subnet, settings.self().features(), sockets, random, now)));
+        if (families.size() > 1) {
+            of(Family.IPV6).prober().learnFrom(of(Family.IPV4).prober());
+        }
         forwarding(Forwarding.UNCHECKED);
     }
 

@@ -88,6 +88,12 @@ final class PathState {
 
     private MtuSource mtuSource = MtuSource.ASSUMED;
 
+    /** When the path MTU was last found to be below the tunnel's. */
+    private long loweredAt;
+
+    /** When the latest probe was sent that passed with the size {@link #mtu}. */
+    private long mtuPassedAt;
+
     private long dueAt;
 
     /** Whether the next probe to an unresponsive peer is early, because a probe from the peer arrived. */
@@ -109,6 +115,8 @@ final class PathState {
         this.eager = eager;
         this.fullSizeAt = firstAt - WAIT_FOR_RESULT;
         this.passedAt = fullSizeAt;
+        this.mtuPassedAt = fullSizeAt;
+        this.loweredAt = firstAt;
         this.target = target;
         this.tunnelMtu = tunnelMtu;
         this.mtu = tunnelMtu;
@@ -262,6 +270,24 @@ final class PathState {
         return responder == Responder.AGENT && isMtuKnown() && mtu < tunnelMtu && raiseTimer.isDue(now);
     }
 
+    /**
+     * Raises the MTU of this IPv6 path if the IPv4 path to the same host has since carried larger packets, and returns
+     * whether it has. A search cannot find that out, because a GRE tunnel without Don't Fragment refuses IPv6 packets
+     * above the MTU of their route ({@code tnl_update_pmtu} in {@code net/ipv4/ip_tunnel.c}).
+     */
+    boolean raiseLike(PathState ipv4, long now) {
+        int proven = ipv4.mtu + target.hop().ethernetMtu() - ipv4.target.hop().ethernetMtu();
+        if (phase() != Phase.WORKING
+                || !mayHaveGrown(now)
+                || proven <= mtu
+                || ipv4.mtuPassedAt - loweredAt < 0
+                || !target.sharesUnderlay(ipv4.target)) {
+            return false;
+        }
+        limitMtu(Math.min(proven, tunnelMtu), MtuSource.MEASURED, now);
+        return true;
+    }
+
     /** When this host last heard the peer, as {@link Packet#heard} tells it. */
     int heardField(long now) {
         return outage.heardField(lastHeard, now);
@@ -408,6 +434,7 @@ final class PathState {
         responder = Responder.AGENT;
         outage.end();
         passed(probe.size, now);
+        mtuPassedAt = probe.size >= mtu ? probe.sentAt : mtuPassedAt;
         if (isBusy() || wasUnresponsive) {
             dueAt = now;
         }
@@ -442,12 +469,13 @@ final class PathState {
             return;
         }
         boolean reported = ended.foundReportedMtu() || (mtuSource == MtuSource.ICMP_ERROR && found == mtu);
-        lowerMtu(found, reported ? MtuSource.ICMP_ERROR : MtuSource.MEASURED, now);
+        limitMtu(found, reported ? MtuSource.ICMP_ERROR : MtuSource.MEASURED, now);
     }
 
-    private void lowerMtu(int bytes, MtuSource source, long now) {
+    private void limitMtu(int bytes, MtuSource source, long now) {
         mtu = bytes;
         mtuSource = source;
+        loweredAt = now;
         raiseTimer.start(now);
     }
 
@@ -466,7 +494,7 @@ final class PathState {
             }
         } else if (bytes < mtu) {
             largeLosses = 0;
-            lowerMtu(bytes, MtuSource.ICMP_ERROR, now);
+            limitMtu(bytes, MtuSource.ICMP_ERROR, now);
         }
         if (isBusy()) {
             dueAt = now;

@@ -113,6 +113,9 @@ public final class Prober {
     private long revision;
     private boolean avoidsFragments;
 
+    /** In the prober of IPv6, the paths of IPv4; otherwise empty. */
+    private Map<NodeName, PathState> ipv4Paths = Map.of();
+
     /** Without any peers. */
     public Prober(RandomGenerator random, long now) {
         this.random = random;
@@ -278,8 +281,11 @@ public final class Prober {
             lastProbeAt = path.losesLargePackets() ? lastProbeAt : now;
             probeNumber++;
             sentCount++;
+            // After a raise the probe is small, because the route still has the former MTU.
+            PathState ipv4 = ipv4Paths.get(path.target().name());
+            boolean small = (ipv4 != null && path.raiseLike(ipv4, now)) || idle;
             probes.add(
-                    path.probe(probeNumber, idle, now, path.isUnresponsive() ? retryDelay(interval, now) : interval));
+                    path.probe(probeNumber, small, now, path.isUnresponsive() ? retryDelay(interval, now) : interval));
             update(path, now);
         }
     }
@@ -545,6 +551,11 @@ public final class Prober {
      */
     void avoidFragments(boolean avoid) {
         avoidsFragments = avoid;
+    }
+
+    /** Lets this prober of IPv6 learn from that of IPv4 when a path MTU has grown. Both must run in one thread. */
+    public void learnFrom(Prober ipv4) {
+        ipv4Paths = ipv4.byName;
     }
 
     /** Whether large probes to this address get {@link Hop#PROBE_ECN}. */

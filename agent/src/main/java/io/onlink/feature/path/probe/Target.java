@@ -69,6 +69,13 @@ public record Target(Hop hop, List<Ip> addresses, boolean alive, boolean routed,
                 .findFirst();
     }
 
+    /** Whether the outer packets of both go to the same address. Those of WireGuard may go elsewhere. */
+    boolean sharesUnderlay(Target other) {
+        return endpoint().equals(other.endpoint())
+                && hop.way().wireGuard().isEmpty()
+                && other.hop.way().wireGuard().isEmpty();
+    }
+
     /** Whether both have the same addresses, link and relay, so that measurements of one hold for the other. */
     boolean hasSamePath(Target other) {
         return endpoint().equals(other.endpoint())
