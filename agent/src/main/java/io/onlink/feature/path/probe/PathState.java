@@ -88,11 +88,8 @@ final class PathState {
 
     private MtuSource mtuSource = MtuSource.ASSUMED;
 
-    /** When the path MTU was last found to be below the tunnel's. */
-    private long loweredAt;
-
-    /** When the latest probe was sent that passed with the size {@link #mtu}. */
-    private long mtuPassedAt;
+    /** For IPv6, the MTU that the IPv4 path to the same host last suggested. */
+    private int mtuLikeIpv4 = Integer.MAX_VALUE;
 
     private long dueAt;
 
@@ -115,8 +112,6 @@ final class PathState {
         this.eager = eager;
         this.fullSizeAt = firstAt - WAIT_FOR_RESULT;
         this.passedAt = fullSizeAt;
-        this.mtuPassedAt = fullSizeAt;
-        this.loweredAt = firstAt;
         this.target = target;
         this.tunnelMtu = tunnelMtu;
         this.mtu = tunnelMtu;
@@ -271,21 +266,26 @@ final class PathState {
     }
 
     /**
-     * Raises the MTU of this IPv6 path if the IPv4 path to the same host has since carried larger packets, and returns
-     * whether it has. A search cannot find that out, because a GRE tunnel without Don't Fragment refuses IPv6 packets
-     * above the MTU of their route ({@code tnl_update_pmtu} in {@code net/ipv4/ip_tunnel.c}).
+     * Raises the MTU of this IPv6 path when that of the IPv4 path to the same host has risen. A search cannot find
+     * that out, because a GRE tunnel without Don't Fragment refuses IPv6 packets above the MTU of their route
+     * ({@code tnl_update_pmtu} in {@code net/ipv4/ip_tunnel.c}).
      */
-    boolean raiseLike(PathState ipv4, long now) {
-        int proven = ipv4.mtu + target.hop().ethernetMtu() - ipv4.target.hop().ethernetMtu();
-        if (phase() != Phase.WORKING
-                || !mayHaveGrown(now)
-                || proven <= mtu
-                || ipv4.mtuPassedAt - loweredAt < 0
-                || !target.sharesUnderlay(ipv4.target)) {
-            return false;
+    void raiseLike(PathState ipv4, long now) {
+        if (isBusy() || !isMtuKnown() || !ipv4.isSettled() || !target.sharesUnderlay(ipv4.target)) {
+            return;
         }
-        limitMtu(Math.min(proven, tunnelMtu), MtuSource.MEASURED, now);
-        return true;
+        int headers = ipv4.target.hop().ethernetMtu() - target.hop().ethernetMtu();
+        int carried = Math.min(tunnelMtu, ipv4.mtu - headers);
+        if (carried > mtu && carried > mtuLikeIpv4) {
+            limitMtu(carried, ipv4.mtuSource, now);
+            // Traffic must not cause a full-size probe before the route has the new MTU.
+            fullSizeAt = now;
+        }
+        mtuLikeIpv4 = carried;
+    }
+
+    private boolean isSettled() {
+        return isMtuKnown() && phase() == Phase.WORKING;
     }
 
     /** When this host last heard the peer, as {@link Packet#heard} tells it. */
@@ -434,7 +434,6 @@ final class PathState {
         responder = Responder.AGENT;
         outage.end();
         passed(probe.size, now);
-        mtuPassedAt = probe.size >= mtu ? probe.sentAt : mtuPassedAt;
         if (isBusy() || wasUnresponsive) {
             dueAt = now;
         }
@@ -475,7 +474,6 @@ final class PathState {
     private void limitMtu(int bytes, MtuSource source, long now) {
         mtu = bytes;
         mtuSource = source;
-        loweredAt = now;
         raiseTimer.start(now);
     }
 

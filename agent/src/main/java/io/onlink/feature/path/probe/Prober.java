@@ -26,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which peer to probe next, and what the replies mean.
@@ -113,8 +114,8 @@ public final class Prober {
     private long revision;
     private boolean avoidsFragments;
 
-    /** In the prober of IPv6, the paths of IPv4; otherwise empty. */
-    private Map<NodeName, PathState> ipv4Paths = Map.of();
+    /** In the prober of IPv6, that of IPv4. */
+    private @Nullable Prober ipv4;
 
     /** Without any peers. */
     public Prober(RandomGenerator random, long now) {
@@ -281,11 +282,8 @@ public final class Prober {
             lastProbeAt = path.losesLargePackets() ? lastProbeAt : now;
             probeNumber++;
             sentCount++;
-            // After a raise the probe is small, because the route still has the former MTU.
-            PathState ipv4 = ipv4Paths.get(path.target().name());
-            boolean small = (ipv4 != null && path.raiseLike(ipv4, now)) || idle;
             probes.add(
-                    path.probe(probeNumber, small, now, path.isUnresponsive() ? retryDelay(interval, now) : interval));
+                    path.probe(probeNumber, idle, now, path.isUnresponsive() ? retryDelay(interval, now) : interval));
             update(path, now);
         }
     }
@@ -302,6 +300,10 @@ public final class Prober {
 
     /** Must follow every change of a path: keeps {@link #busy}, {@link #changes} and {@link #routeMtus} up to date. */
     private void update(PathState path, long now) {
+        PathState beside = ipv4 == null ? null : ipv4.byName.get(path.target().name());
+        if (beside != null) {
+            path.raiseLike(beside, now);
+        }
         if (path.isBusy()) {
             busy.add(path);
         } else {
@@ -315,6 +317,10 @@ public final class Prober {
         }
         if (path.routeMtuChanged()) {
             routeMtus.put(path.target().name(), path.routeMtu());
+            if (ipv4 != null && path.routeMtu() > 0) {
+                // An idle IPv4 path could miss this limit, and then would never show that it has ended.
+                ipv4.traffic(new Flows(Set.of(), Set.of(path.target().endpoint())), now);
+            }
             revision++;
         }
     }
@@ -554,8 +560,8 @@ public final class Prober {
     }
 
     /** Lets this prober of IPv6 learn from that of IPv4 when a path MTU has grown. Both must run in one thread. */
-    public void learnFrom(Prober ipv4) {
-        ipv4Paths = ipv4.byName;
+    public void learnFrom(Prober ofIpv4) {
+        ipv4 = ofIpv4;
     }
 
     /** Whether large probes to this address get {@link Hop#PROBE_ECN}. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,7 @@ class Ipv6MtuTest {
         List<Integer> values = new ArrayList<>();
         int route = ipv6.routeMtu(1, 2);
         for (long i = Duration.ofMinutes(minutes).dividedBy(STEP); i > 0; i--) {
-            ipv6.limitMtu(1, 2, route == 0 ? path6 : Math.min(route, path6));
+            ipv6.limitMtu(1, 2, route <= 0 ? path6 : Math.min(route, path6));
             ipv4.run(STEP);
             ipv6.run(STEP);
             if (ipv6.routeMtu(1, 2) != route) {
@@ -35,21 +36,42 @@ class Ipv6MtuTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1480, 0", "1400, 1400"})
-    void risesWithThatOfIpv4(int path, int route) {
-        assertThat(routeMtus(1300, 1300, 20)).containsExactly(1300);
-        assertThat(routeMtus(path, path, 11)).containsExactly(route);
+    @CsvSource({"20, 1480, 0", "24, 1400, 1396"})
+    void risesWithThatOfIpv4(int overhead, int path, int route) {
+        ipv6.peers(1, target -> Targets.withOverhead(target, overhead));
+        assertThat(routeMtus(1300, 1300, 20)).endsWith(1300);
+        assertThat(routeMtus(path, path + 20 - overhead, 6)).containsExactly(route);
+        assertThat(ipv6.verdict(1, 2)).isEqualTo("ok");
     }
 
     @Test
-    void ignoresAResultOfIpv4FromBeforeThePathShrank() {
-        ipv4.pause(1);
-        assertThat(routeMtus(1300, 1300, 20)).containsExactly(1300);
+    void lowerMtuCausesAProbeOfIpv4() {
+        ipv6.prober(1).learnFrom(ipv4.prober(1));
+        ipv4.limitMtu(1, 2, 1300);
+        ipv6.prober(1).traffic(new Flows(Set.of(), Set.of(FakeNetwork.nodeIp(2))), ipv6.now);
+        ipv6.limitMtu(1, 2, 1300);
+        for (int i = 0; i < 2; i++) {
+            ipv6.run(STEP);
+            ipv4.run(STEP);
+        }
+        assertThat(ipv4.routeMtu(1, 2)).isEqualTo(1300);
     }
 
-    /** The intervals are 30, 60, 120 and 240 s, and then five minutes. */
     @Test
-    void backsOffIfOnlyIpv6HasTheSmallPath() {
-        assertThat(routeMtus(1480, 1300, 30)).filteredOn(mtu -> mtu == 0).hasSizeBetween(1, 9);
+    void staysIfOnlyIpv6HasTheSmallPath() {
+        assertThat(routeMtus(1480, 1300, 20)).containsExactly(1300);
+    }
+
+    @Test
+    void triesOnceIfOnlyThePathOfIpv4Grows() {
+        routeMtus(1300, 1300, 1);
+        assertThat(routeMtus(1480, 1300, 20)).containsExactly(0, 1300);
+    }
+
+    @Test
+    void ignoresAnIpv4PathToAnotherAddress() {
+        ipv6.peers(1, t -> Targets.of(t.name(), t.addresses(), true, true, FakeNetwork.nodeIp(9), 0));
+        routeMtus(1300, 1300, 1);
+        assertThat(routeMtus(1480, 1300, 6)).isEmpty();
     }
 }

@@ -54,10 +54,20 @@ public final class Targets {
                 false);
     }
 
-    private record Numbered(int id) implements Carrier {
+    /** The same peer on a carrier whose headers have that many bytes. */
+    static Target withOverhead(Target peer, int bytes) {
+        Way way = Way.of(new Numbered(3, bytes), peer.endpoint(), Via.peerLink("ol-gre6"));
+        return new Target(new Hop(peer.hop().peer(), way, List.of(way), false, 0), peer.addresses(), true, true, false);
+    }
+
+    private record Numbered(int id, int overhead) implements Carrier {
+        Numbered(int id) {
+            this(id, 20);
+        }
+
         @Override
         public Format format() {
-            return new Format(id, "ipip", 20, Set.of(Family.IPV4), Optional.of(Outer.IPIP));
+            return new Format(id, "ipip", overhead, Set.of(Family.IPV4), Optional.of(Outer.IPIP));
         }
 
         @Override
