@@ -22,6 +22,9 @@ import java.util.Optional;
  * through the present carrier and pass through the worse one. Otherwise it keeps the carrier of its installed routes.
  */
 final class CarrierChoice {
+    /** That of WireGuard, in bytes. The MTU of the relay's link is lower still, but not because of a header. */
+    private static final int LARGEST_OVERHEAD = 60;
+
     private final Carriers carriers;
     private final TunnelSettings settings;
     private final PathFacts facts;
@@ -128,7 +131,7 @@ final class CarrierChoice {
                 .filter(one -> one.via().link().equals(installed.via().link()))
                 .mapToInt(one -> one.carrier().format().overhead())
                 .findFirst()
-                .orElse(former);
+                .orElse(Math.min(former, LARGEST_OVERHEAD));
         return installed.mtu() + before - way.carrier().format().overhead();
     }
 

@@ -200,7 +200,7 @@ class WireGuardCarriersTest implements PathFacts {
         assertThat(pass().workloadMtu()).isEqualTo(1440);
     }
 
-    /** The relay's link has the MTU 1376, which is 104 bytes below that of the tunnel. */
+    /** The headers of WireGuard have 40 bytes more than that of IPIP. */
     @Test
     void restartWithoutTheCarrierInUseDoesNotLowerThePathMtu() throws Exception {
         measured = OptionalInt.of(1300);
@@ -209,7 +209,7 @@ class WireGuardCarriersTest implements PathFacts {
         measured = OptionalInt.empty();
         assertThat(pass().hops().get(1))
                 .extracting(Hop::carrier, hop -> hop.peer().mtu())
-                .containsExactly("ipip", 1404);
+                .containsExactly("ipip", 1340);
     }
 
     @Test
