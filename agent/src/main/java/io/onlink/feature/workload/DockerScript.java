@@ -14,6 +14,9 @@ import java.util.stream.Stream;
  * agent in a container cannot reach Docker. With {@code --apply}, the command runs the same parts without a shell.
  */
 public final class DockerScript {
+    /** Lists the network's containers. Docker would delete it under stopped ones, which could then never start. */
+    public static final String USERS = "docker ps --all --filter network=" + Network.NAME + " --format {{.Names}}";
+
     private static final String OPTION = "-o com.docker.network.";
 
     private DockerScript() {}
@@ -31,7 +34,11 @@ public final class DockerScript {
                 case $found in
                 "%4$s ${open:+nat-unprotected}"*) ;;
                 *)
-                [ "$found" = none ] || docker network rm %1$s >/dev/null || { echo 'onlink: stop its containers first' >&2; exit 1; }
+                if [ "$found" != none ]; then
+                  users=$(%8$s)
+                  [ -z "$users" ] || { echo "onlink: %9$s" >&2; exit 1; }
+                  docker network rm %1$s >/dev/null
+                fi
                 %5$s >/dev/null
                 esac
                 echo "Docker has the network %1$s: docker run --network %1$s"
@@ -42,7 +49,15 @@ public final class DockerScript {
                         summary(network),
                         String.join(" \\\n  ", create(network)) + " \\\n  $open " + Network.NAME,
                         forward(network),
-                        format(network));
+                        format(network),
+                        USERS,
+                        inUse("$(echo $users)"));
+    }
+
+    /** Why the network cannot be replaced. Docker allows no spaces in the names, so spaces separate them. */
+    public static String inUse(String containers) {
+        return "cannot replace Docker's network while these containers use it: " + containers
+                + "; remove them, repeat this command, and create them again";
     }
 
     /** The options without which Docker 28 and newer drop the packets of peers. Older versions refuse them. */

@@ -39,7 +39,7 @@ class ContainerRuntimeTest {
 
     /** What the script asks of a Docker that has this version, and a network with these properties. */
     private static String calls(Network network, String version, String found) throws Exception {
-        String fakes = "docker() { case $2 in --format) echo " + version + ";; inspect) [ -n '" + found
+        String fakes = "docker() { case $2 in --all) ;; --format) echo " + version + ";; inspect) [ -n '" + found
                 + "' ] && echo '" + found + "';; *) echo docker $* >&3;; esac; }\n"
                 + "iptables() { [ $1 != -C ] && echo iptables $* >&3; }; ip6tables() { [ $1 != -C ] && echo ip6tables $* >&3; }\nexec 3>&1 >/dev/null\n";
         return Commands.output(fakes + ContainerRuntime.DOCKER.text(network), "sh");
@@ -65,6 +65,20 @@ class ContainerRuntimeTest {
         assertThat(calls(IPV4, "26.1.5", "10.42.1.0/24 mybr0 1446 ")).doesNotContain("docker");
         assertThat(calls(IPV4, "28.0.1", "10.42.1.0/24 mybr0 1446 "))
                 .startsWith("docker network rm onlink\ndocker network create ");
+    }
+
+    @Test
+    void dockerNetworkStaysWhileStoppedContainersUseIt() throws Exception {
+        String script = """
+                docker() {
+                  case $2 in --format) echo 28;; inspect) echo old;; --all) echo db; echo web;; *) echo $* >&2;; esac
+                }
+                (%s) 2>&1
+                echo $?
+                """.formatted(ContainerRuntime.DOCKER.text(IPV4));
+        assertThat(Commands.output(script, "sh"))
+                .startsWith("onlink: cannot replace Docker's network while these containers use it: db web; remove")
+                .endsWith("\n1\n");
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The network {@code onlink} in this host's Docker. Docker cannot change a network, so an update deletes it and creates
@@ -20,6 +21,7 @@ final class DockerNetwork {
     static final Path SOCKET = Path.of("/run/docker.sock");
 
     private static final String CREATE = "create Docker's network";
+    private static final String REPLACE = "replace Docker's network";
 
     private DockerNetwork() {}
 
@@ -56,8 +58,7 @@ final class DockerNetwork {
         if (!(found.orElse("") + " ")
                 .startsWith(DockerScript.summary(network) + (before28 ? " " : " nat-unprotected"))) {
             if (found.isPresent()) {
-                Programs.run("docker", "network", "rm", Network.NAME)
-                        .orThrow("replace Docker's network; stop its containers first");
+                remove();
             }
             List<String> words = new ArrayList<>(DockerScript.create(network));
             words.addAll(before28 ? List.of() : DockerScript.openToPeers(network));
@@ -68,6 +69,19 @@ final class DockerNetwork {
                 "unset DOCKER_CONTEXT; export DOCKER_HOST=" + Programs.DOCKER_HOST
                         + "\n! docker network inspect onlink >/dev/null 2>&1 || docker network rm onlink");
         return advice + "Docker has the network onlink: docker run --network onlink";
+    }
+
+    private static void remove() throws ExitException {
+        // The output can begin with Docker's warnings, which have spaces.
+        String users = run(DockerScript.USERS)
+                .orThrow(REPLACE)
+                .lines()
+                .filter(line -> !line.contains(" "))
+                .collect(Collectors.joining(" "));
+        if (!users.isEmpty()) {
+            throw ExitException.unavailable(DockerScript.inUse(users));
+        }
+        Programs.run("docker", "network", "rm", Network.NAME).orThrow(REPLACE);
     }
 
     /** Adds iptables rules that let peers reach containers, and returns advice; or "" if the agent keeps them. */
