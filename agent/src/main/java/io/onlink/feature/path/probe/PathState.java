@@ -278,8 +278,6 @@ final class PathState {
         int carried = Math.min(tunnelMtu, ipv4.mtu - headers);
         if (carried > mtu && carried > mtuLikeIpv4) {
             limitMtu(carried, ipv4.mtuSource, now);
-            // Traffic must not cause a full-size probe before the route has the new MTU.
-            fullSizeAt = now;
         }
         mtuLikeIpv4 = carried;
     }
@@ -490,13 +488,18 @@ final class PathState {
             if (search.isDone()) {
                 endSearch(search, now);
             }
-        } else if (bytes < mtu) {
+        } else if (bytes < mtu && !isRefusedByOwnRoute(bytes)) {
             largeLosses = 0;
             limitMtu(bytes, MtuSource.ICMP_ERROR, now);
         }
         if (isBusy()) {
             dueAt = now;
         }
+    }
+
+    /** After a raise, the route keeps its former MTU until the next pass. See {@link #raiseLike}. */
+    private boolean isRefusedByOwnRoute(int reported) {
+        return isMtuKnown() && reported == target.hop().peer().mtu();
     }
 
     /** The peer's host reports that the probe port is closed: packets pass, but no agent answers probes. */

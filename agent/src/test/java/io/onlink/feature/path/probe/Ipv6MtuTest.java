@@ -45,6 +45,18 @@ class Ipv6MtuTest {
     }
 
     @Test
+    void refusalByTheFormerRouteDoesNotUndoTheRaise() {
+        routeMtus(1300, 1300, 1);
+        ipv6.peers(1, t -> Targets.of(t.name(), t.addresses(), true, true, t.endpoint(), 1300));
+        ipv4.repair();
+        for (int i = 0; i < 120; i++) {
+            ipv4.run(Duration.ofSeconds(1));
+            ipv6.run(Duration.ofSeconds(1));
+        }
+        assertThat(ipv6.routeMtu(1, 2)).isZero();
+    }
+
+    @Test
     void lowerMtuCausesAProbeOfIpv4() {
         ipv6.prober(1).learnFrom(ipv4.prober(1));
         ipv4.limitMtu(1, 2, 1300);
