@@ -178,7 +178,8 @@ final class Wiring {
         core.add(relaying);
 
         NftTable fastPathRules = fastPath.map(FastPath::rules).orElse(NftTable.EMPTY);
-        Workloads workloads = core.add(new Workloads(config, links, fastPathRules, startup.original(), history));
+        Workloads workloads = core.add(new Workloads(
+                config, links, carriers, fastPathRules, startup.original(), events::pathsChanged, history));
         core.add(new LanReport(config, history));
         core.add(new NeighbourCheck());
         HostChecks checks = core.add(
@@ -227,8 +228,8 @@ final class Wiring {
         HostNames hostNames = core.add(new HostNames(
                 config, named, HostsFile.SYSTEM, () -> api.status().paths()));
         Optional<NameService> nameService = NameService.isNeeded(config)
-                ? Optional.of(core.add(
-                        new NameService(config, named, () -> api.status().paths(), services::hostsFile, history)))
+                ? Optional.of(core.add(new NameService(
+                        config, named, () -> api.status().paths(), services::hostsFile, workloads::mtu, history)))
                 : Optional.empty();
 
         MeshApi meshApi = core.add(new MeshApi(

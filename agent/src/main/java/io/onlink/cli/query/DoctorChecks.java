@@ -56,6 +56,7 @@ import io.onlink.feature.workload.CniFiles;
 import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.NetworkCheck;
 import io.onlink.feature.workload.NetworkRules;
+import io.onlink.feature.workload.WorkloadMtu;
 import io.onlink.feature.workload.command.Containers;
 import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.feature.workload.nft.NatTable;
@@ -228,8 +229,9 @@ public final class DoctorChecks {
                     .advise(AddressReport.NO_LEASE));
         }
         checkTraffic(links, carriers);
-        Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.smallestMtu(tunnel.mtu()));
-        checkWorkloads(links, Network.of(config, links.subnets(), mtu.orElse(Integer.MAX_VALUE)));
+        Optional<Integer> mtu = dump.link(links.tunnel()).map(tunnel -> carriers.workloadMtu(tunnel.mtu()));
+        Network fresh = Network.of(config, links.subnets(), mtu.orElse(LinkPlan.LONGEST_PACKET));
+        checkWorkloads(links, Network.of(config, links.subnets(), WorkloadMtu.ofPorts(fresh, dump.links())));
         if (!config.kubernetes()) {
             checkOverlaps();
         }

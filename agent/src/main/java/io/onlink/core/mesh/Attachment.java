@@ -7,7 +7,8 @@ import java.util.List;
  * What a node advertises about its links, ports and services. These values can change while the node runs.
  *
  * @param lans the LANs that the node offers and has a link to, ascending, at most {@value #MAX_LANS}
- * @param mtu the MTU of the node's tunnel, up to 65,535 bytes; 0 if the node does not tell
+ * @param mtu the MTU of the node's tunnel, or less with {@link Feature#MTU_OF_BRIDGE}; at most 65,535 bytes, and 0 if
+ *     the node does not tell
  * @param httpPort the port at which the node serves metrics on its node IP; 0 if it does not, or does not tell
  * @param cluster identifies the Kubernetes cluster in which the host is a Node; 0 for none
  * @param site the node's private network and its addresses behind NAT
@@ -16,6 +17,9 @@ import java.util.List;
 public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site, List<Instance> instances) {
     /** The maximum number of LANs that one node can offer to the mesh. */
     public static final int MAX_LANS = 8;
+
+    /** The bytes by which the tunnel's MTU exceeds that of IPv6 packets, which travel in GRE. */
+    public static final int GRE_HEADER = 4;
 
     public static final Attachment NONE = new Attachment(List.of(), 0, 0);
 
@@ -42,6 +46,11 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
                 cluster,
                 site,
                 instances);
+    }
+
+    /** Returns a copy that asks peers for IPv6 packets of at most {@code bytes}. */
+    public Attachment takingIpv6Upto(int bytes) {
+        return new Attachment(lans, Math.min(mtu, bytes + GRE_HEADER), httpPort, cluster, site, instances);
     }
 
     /** Returns a copy which advertises that the host is a Node of the Kubernetes cluster {@code id}. */

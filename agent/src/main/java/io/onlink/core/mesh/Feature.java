@@ -50,7 +50,9 @@ public enum Feature {
     /** A name server at the node's IPv4 tunnel address answers for the node's workloads. */
     DNS(23),
     /** The node runs 0.8.0 or later. It also sets the bits 9, 15, 19, 22 and 24, which 0.8.0 expects of its peers. */
-    BASELINE(25);
+    BASELINE(25),
+    /** The node's advertised MTU is the largest IPv6 packet that its bridge takes, plus the 4 bytes of GRE's header. */
+    MTU_OF_BRIDGE(29);
 
     /** An agent of 0.8.0 sends reports, orders, acknowledgements and NAT traffic only to peers with these bits. */
     private static final int SENT_WITH_BASELINE = 1 << 9 | 1 << 15 | 1 << 19 | 1 << 22 | 1 << 24;

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param subnets the accepted subnets, ascending, not empty
  * @param mtu the path MTU through the tunnel, in bytes; 0 for the tunnel's own MTU
  * @param features the features that the peer advertises
- * @param tunnelMtu the MTU of the peer's own tunnel in bytes; 0 if the peer does not tell
+ * @param tunnelMtu the MTU in bytes that the peer advertises; see {@link Attachment#mtu}
  * @param lanRoutes the destinations of this host's routes to the LANs whose gateway the peer is
  */
 public record Peer(

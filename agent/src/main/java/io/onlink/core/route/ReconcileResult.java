@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param failures the changes that the kernel has refused
  * @param tunnelUp whether the IPIP tunnel exists, is up and has its address
  * @param hops the way in use for each peer and address family
- * @param workloadMtu the MTU for workloads in bytes, which fits every carrier but the fallbacks; 0 without a tunnel
+ * @param workloadMtu the MTU in bytes for a new network of workloads; 0 without a tunnel
  */
 public record ReconcileResult(
         PeerView view,

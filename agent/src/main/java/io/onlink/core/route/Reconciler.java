@@ -384,7 +384,7 @@ public final class Reconciler {
          * hosts, which have a route only for liveness probes.
          */
         ReconcileResult result(Table desired) {
-            int workloadMtu = tunnelMtu == 0 ? 0 : carriers.smallestMtu(tunnelMtu);
+            int workloadMtu = tunnelMtu == 0 ? 0 : carriers.workloadMtu(tunnelMtu);
             if (view.absent().isEmpty()) {
                 return new ReconcileResult(view, plan, dump, desired, applied, failures, canRoute, hops, workloadMtu);
             }

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ public final class NameService implements Subsystem {
     private final Peer self;
     private final Supplier<List<PathStatus>> paths;
     private final Supplier<String> services;
+    private final IntUnaryOperator mtu;
     private final ProblemLog problems;
     private final AtomicReference<@Nullable ReconcileResult> news = new AtomicReference<>();
     private final LookupCheck lookups = new LookupCheck();
@@ -73,9 +75,20 @@ public final class NameService implements Subsystem {
     private boolean instancesAreNew;
     private final RootRequest request;
 
-    /** {@code services} gives further lines in the format of hosts(5). The other arguments are those of {@link HostNames}. */
+    /**
+     * Takes the arguments of {@link HostNames}, and two more.
+     *
+     * @param services gives further lines in the format of hosts(5)
+     * @param mtu gives the MTU of the workloads from that of a new network
+     */
     public NameService(
-            Config config, Peer self, Supplier<List<PathStatus>> paths, Supplier<String> services, History history) {
+            Config config,
+            Peer self,
+            Supplier<List<PathStatus>> paths,
+            Supplier<String> services,
+            IntUnaryOperator mtu,
+            History history) {
+        this.mtu = mtu;
         this.services = services;
         this.config = config;
         this.self = self;
@@ -153,7 +166,7 @@ public final class NameService implements Subsystem {
             List<Peer> peers = result.view().peers();
             files = ResolverFiles.of(
                             self,
-                            Network.of(config, self.subnets(), result.workloadMtu()),
+                            Network.of(config, self.subnets(), mtu.applyAsInt(result.workloadMtu())),
                             config.tunnel(),
                             peers,
                             HostNames.lines(self, peers, paths))

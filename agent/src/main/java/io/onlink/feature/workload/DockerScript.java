@@ -2,10 +2,13 @@ package io.onlink.feature.workload;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.route.plan.Carriers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,8 +34,11 @@ public final class DockerScript {
                 # From version 28 on, Docker drops packets from peers without this. Version 27 refuses it.
                 if [ "${version%%%%.*}" -ge 28 ]; then open='%2$s'; else %3$s; fi
                 %6$sfound=$(docker network inspect --format '%7$s' %1$s 2>/dev/null) || found=none
+                # An MTU without room for encryption is no reason to replace the network.
+                mtu=${found#"%4$s "}; mtu=${mtu%%%% *}
+                [ "$mtu" -ge %10$s ] 2>/dev/null && [ "$mtu" -le %11$s ] || mtu=none
                 case $found in
-                "%4$s ${open:+nat-unprotected}"*) ;;
+                "%4$s $mtu ${open:+nat-unprotected}"*) ;;
                 *)
                 if [ "$found" != none ]; then
                   users=$(%8$s)
@@ -51,7 +57,9 @@ public final class DockerScript {
                         forward(network),
                         format(network),
                         USERS,
-                        inUse("$(echo $users)"));
+                        inUse("$(echo $users)"),
+                        network.mtu() - Carriers.ENCRYPTION_ROOM,
+                        network.mtu() + Carriers.ENCRYPTION_ROOM);
     }
 
     /** Why the network cannot be replaced. Docker allows no spaces in the names, so spaces separate them. */
@@ -67,12 +75,20 @@ public final class DockerScript {
                 .toList();
     }
 
-    /** What {@link #format} prints for a network that is up to date, without the mode. */
-    public static String summary(Network network) {
+    /** Returns whether a network may stay as it is. {@code found} is what {@link #format} has printed for it. */
+    public static boolean isUpToDate(Network network, String found, boolean needsMode) {
+        Matcher rest = Pattern.compile(
+                        Pattern.quote(summary(network)) + " ([0-9]{1,5}) " + (needsMode ? "nat-unprotected" : ""))
+                .matcher(found + " ");
+        return rest.lookingAt() && WorkloadMtu.mayStay(Integer.parseInt(rest.group(1)), network.mtu());
+    }
+
+    /** What {@link #format} prints for a network that is up to date, without the MTU and the mode. */
+    private static String summary(Network network) {
         return Stream.concat(range(network).stream(), network.pools().stream())
                         .map(prefix -> prefix + " ")
                         .collect(Collectors.joining())
-                + network.bridge() + " " + network.mtu();
+                + network.bridge();
     }
 
     /** The template that prints subnets, bridge, MTU and mode of the existing network. */

@@ -32,8 +32,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
     private static final int MAX_COUNTED_BITS = 16;
 
     private static final String DELETE_PODS = "delete these pods; 'kubectl get pods -A -o wide' shows their addresses";
-    private static final String CREATE_AGAIN =
-            "create their network again with 'onlink network --apply', and restart them";
+    private static final String CREATE_AGAIN = "remove them, run 'onlink network --apply', and create them again";
 
     /** Reads ports and reservations of this host. */
     public static NetworkCheck read(Network network, List<Link> links) throws KernelException {
@@ -183,10 +182,7 @@ public record NetworkCheck(Network network, List<Link> links, List<BridgePort> p
                 .map(names -> Code.WORKLOAD
                         .note("the MTU for workloads is " + network.mtu() + ", but " + names
                                 + ", so large packets depend on path MTU discovery")
-                        .advise(
-                                pods
-                                        ? "delete these pods, so that they start with that MTU"
-                                        : "update their network with 'onlink network --apply', and restart them"));
+                        .advise(pods ? "delete these pods, so that they start with that MTU" : CREATE_AGAIN));
     }
 
     /** Such a guest gets its MTU with its lease, but its port on this host keeps the old one. */

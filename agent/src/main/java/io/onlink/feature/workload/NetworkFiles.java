@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The files that the agent writes for other programs: {@code subnet.env}, Podman's network and the CNI configuration.
@@ -16,6 +18,9 @@ import java.util.Optional;
  */
 public final class NetworkFiles {
     private static final int MAX_BYTES = 64 * 1024;
+
+    /** Matches the MTU in {@code subnet.env} and in Podman's network. */
+    private static final Pattern MTU = Pattern.compile("(?:MESH_MTU=|\"mtu\": \")([0-9]{1,5})");
 
     private final Path environment;
     private final Path link;
@@ -40,6 +45,17 @@ public final class NetworkFiles {
     /** The text of {@code subnet.env}; empty if there is no file. It follows no symbolic link. */
     public String readEnvironment() throws IOException {
         return new String(AtomicFiles.read(environment, MAX_BYTES).orElse(new byte[0]), StandardCharsets.UTF_8);
+    }
+
+    /** Returns the MTU that an earlier run has written, or 0. Only Podman's file outlasts a boot. */
+    int earlierMtu() {
+        try {
+            byte[] ofPodman = AtomicFiles.read(podman, MAX_BYTES).orElse(new byte[0]);
+            Matcher mtu = MTU.matcher(readEnvironment() + new String(ofPodman, StandardCharsets.UTF_8));
+            return mtu.find() ? Integer.parseInt(mtu.group(1)) : 0;
+        } catch (IOException e) {
+            return 0;
+        }
     }
 
     /** Replaces a file atomically, unless it has that content: runtimes reload at every change. Returns whether it did. */

@@ -42,10 +42,10 @@ public record WorkloadPage(
     }
 
     /** The state after a pass, and after {@code setup} has acted on it. */
-    static WorkloadPage after(Config config, List<Prefix> subnets, PassReport report, Setup setup) {
+    static WorkloadPage after(Config config, Network network, PassReport report, Setup setup) {
         Status status = report.status();
         ReconcileResult result = Objects.requireNonNull(report.result());
-        Network network = Network.of(config, subnets, result.workloadMtu());
+
         List<Link> links = result.dump().links();
         Optional<String> conflict = refusal(config, network, status).or(() -> NetworkCheck.subnetInUse(network, links));
         Stage stage = conflict.isPresent() ? Stage.CONFLICT : status.ready() ? Stage.READY : Stage.WAITING;

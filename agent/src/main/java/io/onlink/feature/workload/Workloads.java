@@ -6,8 +6,10 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.base.thread.Job;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Trigger;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
@@ -18,6 +20,7 @@ import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.ChangeWatch;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.rtnetlink.BridgePort;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -57,6 +60,9 @@ public final class Workloads implements Subsystem {
     private final Job job = new Job("onlink-workloads", this::maintain);
     private final Config config;
     private final List<Prefix> subnets;
+    private final Carriers carriers;
+    private final WorkloadMtu mtu;
+    private final Runnable mtuChanged;
     private final NetworkSetup setup;
     private final Transit transit;
     private final ProblemLog problems;
@@ -79,8 +85,24 @@ public final class Workloads implements Subsystem {
     private final ChangeWatch kernel = new ChangeWatch();
     private List<Long> lastStamps = List.of();
 
-    /** {@code moreNatRules} are written into the table of the masquerading, for the fast path. */
-    public Workloads(Config config, TunnelSettings links, NftTable moreNatRules, Notes notes, History history) {
+    /**
+     * Changes nothing before the first pass.
+     *
+     * @param moreNatRules are written into the table of the masquerading, for the fast path
+     * @param mtuChanged asks for a pass, so that the advertisement and DHCP get the new MTU
+     */
+    public Workloads(
+            Config config,
+            TunnelSettings links,
+            Carriers carriers,
+            NftTable moreNatRules,
+            Notes notes,
+            Runnable mtuChanged,
+            History history) {
+        this.carriers = carriers;
+        this.mtuChanged = mtuChanged;
+        this.mtu =
+                new WorkloadMtu(new NetworkFiles(config.runDir(), config.stateDir()).earlierMtu(), System.nanoTime());
         this.config = config;
         this.subnets = links.subnets();
         this.setup = new NetworkSetup(config, links, moreNatRules, notes, () -> natRestored(history));
@@ -91,6 +113,24 @@ public final class Workloads implements Subsystem {
     /** Returns the filter that must be in place before a pass turns forwarding on. */
     public Protection transit() {
         return transit;
+    }
+
+    /** Returns the MTU of the workloads, given that of a new network. Any thread may call this. */
+    public int mtu(int fresh) {
+        return mtu.get(fresh);
+    }
+
+    @Override
+    public Attachment offer(Attachment attachment) {
+        if (config.bridge().isEmpty() || attachment.mtu() == 0) {
+            return attachment;
+        }
+        return attachment.takingIpv6Upto(
+                network(carriers.workloadMtu(attachment.mtu())).mtu());
+    }
+
+    private Network network(int fresh) {
+        return Network.of(config, subnets, mtu.get(fresh));
     }
 
     /** No repair is fast enough: the host resets a connection whose packet arrives while the table is missing. */
@@ -176,7 +216,11 @@ public final class Workloads implements Subsystem {
         transit.update();
         WorkloadPage before = page;
         List<Long> stamps = setup.stamps();
-        boolean known = news.getAndSet(false)
+        boolean isNew = news.getAndSet(false);
+        PassReport pass = Objects.requireNonNull(lastPass);
+        ReconcileResult result = Objects.requireNonNull(pass.result());
+        boolean known = isNew
+                || mtu.hasExpired(result.workloadMtu(), System.nanoTime())
                 || setup.waitsForRoot()
                 || before == null
                 || !before.setup().problems().isEmpty()
@@ -186,7 +230,8 @@ public final class Workloads implements Subsystem {
             return;
         }
         lastStamps = stamps;
-        WorkloadPage next = WorkloadPage.after(config, subnets, Objects.requireNonNull(lastPass), setup::apply);
+        followPorts(result.workloadMtu(), result.dump().links());
+        WorkloadPage next = WorkloadPage.after(config, network(result.workloadMtu()), pass, setup::apply);
         Set<Prefix> routed = Set.copyOf(newRoutes);
         newRoutes.removeAll(routed);
         setup.routesAdded(routed);
@@ -199,6 +244,18 @@ public final class Workloads implements Subsystem {
         }
         page = next;
         job.runWithin(REPAIR);
+    }
+
+    private void followPorts(int fresh, List<Link> links) {
+        try {
+            if (mtu.dependsOnPorts(fresh, links)
+                    && mtu.follow(fresh, WorkloadMtu.ports(network(fresh), links), System.nanoTime())) {
+                mtuChanged.run();
+            }
+        } catch (KernelException e) {
+            // The check of the bridge reads the ports too, and reports the failure.
+            LOG.debug("{}", e.text());
+        }
     }
 
     /** Empty before the first pass. Any thread. */

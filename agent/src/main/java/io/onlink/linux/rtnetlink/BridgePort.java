@@ -59,6 +59,16 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
         }
     }
 
+    /** Returns the MTUs of a bridge's ports in bytes. */
+    public static List<Integer> mtus(String bridge) throws KernelException {
+        List<Veth> all = allLinks();
+        return all.stream()
+                .filter(one -> one.link.name().equals(bridge))
+                .flatMap(master -> all.stream().filter(port -> port.master == master.link.index()))
+                .map(port -> port.link.mtu())
+                .toList();
+    }
+
     /**
      * Finds the bridges whose ports all lead to other network namespaces.
      *

@@ -161,11 +161,11 @@ class NetworkSetupTest {
     }
 
     @Test
-    void forwardedPortsGetAnMssThatFits() throws Exception {
+    void connectionsFromTheMeshGetAnMssThatFits() throws Exception {
         Namespace.inside(() -> {
             apply(Stage.READY, 1446, "--masquerade=true");
             assertThat(run("nft list table inet onlink-nat"))
-                    .contains("dnat goto clamp_to_route", "dnat goto clamp_to_smallest")
+                    .contains("!= 0x0 goto clamp_to_route", "dnat goto clamp_to_smallest")
                     .containsPattern("iifname \"tunl0\" .* maxseg size set rt mtu")
                     .contains("fib saddr type local tcp option maxseg size set 1220");
         });

@@ -11,18 +11,22 @@ import io.onlink.control.Statuses;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.model.Table;
 import io.onlink.linux.nft.NftTable;
+import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import java.net.DatagramPacket;
@@ -43,6 +47,7 @@ class WorkloadsTest {
     private boolean masquerade;
     private Workloads workloads;
     private List<Change> applied = List.of();
+    private List<Link> links = List.of();
 
     @TempDir
     private Path directory;
@@ -67,8 +72,10 @@ class WorkloadsTest {
             try (Workloads started = new Workloads(
                     config(),
                     new TunnelSettings("tunl0", config().subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true),
+                    Carriers.PLAIN,
                     NftTable.EMPTY,
                     OriginalState.in(directory),
+                    () -> {},
                     history)) {
                 workloads = started;
                 body.run();
@@ -78,8 +85,12 @@ class WorkloadsTest {
 
     /** Reports a pass and waits for its effect, which the MTU identifies. */
     private WorkloadPage pass(int mtu, boolean complete, Rejection... rejections) {
+        return pass(mtu, mtu, complete, rejections);
+    }
+
+    private WorkloadPage pass(int mtu, int expected, boolean complete, Rejection... rejections) {
         PeerView view = new PeerView(List.of(), List.of(rejections));
-        Dump dump = new Dump(List.of(), Table.EMPTY, Set.of(), false, true);
+        Dump dump = new Dump(links, Table.EMPTY, Set.of(), false, true);
         ReconcileResult result =
                 new ReconcileResult(view, Plan.EMPTY, dump, Table.EMPTY, applied, List.of(), true, List.of(), mtu);
         Status status = new Status(true, complete, 0, 0, 0, view, () -> 0, List.of(), 0, true, Map.of());
@@ -87,7 +98,7 @@ class WorkloadsTest {
                 Reports.of("event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
         return await().until(
                         workloads::page,
-                        page -> page.isPresent() && page.get().network().mtu() == mtu)
+                        page -> page.isPresent() && page.get().network().mtu() == expected)
                 .orElseThrow();
     }
 
@@ -100,12 +111,48 @@ class WorkloadsTest {
         running(() -> {
             assertThat(pass(1480, false).ready()).isFalse();
             assertThat(Statuses.text(workloads)).contains("is not written yet");
-            assertThat(pass(1446, true).ready()).isTrue();
+            assertThat(pass(1380, true).ready()).isTrue();
             workloads.close();
             assertThat(directory.toFile().list()).contains("10-onlink.conflist", "subnet.env");
             workloads.leave(true);
             assertThat(directory).isEmptyDirectory();
         });
+    }
+
+    @Test
+    void newContainersGetTheMtuOfThoseOnTheBridge() throws Exception {
+        running(() -> {
+            pass(1440, true);
+            Namespace.feed("ip -batch -", """
+                    link add mybr0 up type bridge
+                    link add old up mtu 1480 master mybr0 type veth peer name inside mtu 1480
+                    link add elsewhere up mtu 1450 type veth peer name other
+                    """);
+            try (LinuxKernel kernel = LinuxKernel.open("tunl0")) {
+                links = kernel.dump().links();
+            }
+            pass(1440, 1480, true);
+
+            assertThat(directory.resolve("subnet.env")).content().contains("MESH_MTU=1480");
+            assertThat(workloads.offer(new Attachment(List.of(), 1480, 0)).mtu())
+                    .isEqualTo(1480);
+        });
+    }
+
+    @Test
+    void mtuOutlastsABootWhileContainersStart() throws Exception {
+        masquerade = true;
+        running(() -> pass(1480, true));
+        Files.delete(directory.resolve("subnet.env"));
+
+        running(() -> assertThat(workloads.mtu(1440)).isEqualTo(1480));
+    }
+
+    @Test
+    void peersLearnTheMtuOfANewBridge() throws Exception {
+        running(() -> assertThat(
+                        workloads.offer(new Attachment(List.of(), 1480, 0)).mtu())
+                .isEqualTo(Carriers.PLAIN.workloadMtu(1480) + Attachment.GRE_HEADER));
     }
 
     @Test
@@ -121,7 +168,7 @@ class WorkloadsTest {
                             .connect(ContainerRuntime.DOCKER)
                             .status())
                     .isEqualTo(200);
-            assertThat(pass(1446, true, contested("a"))
+            assertThat(pass(1380, true, contested("a"))
                             .connect(ContainerRuntime.DOCKER)
                             .status())
                     .isEqualTo(409);
@@ -136,7 +183,7 @@ class WorkloadsTest {
         running(() -> {
             pass(1480, true);
             Namespace.run("nft flush ruleset");
-            pass(1446, true);
+            pass(1380, true);
             assertThat(history.entries())
                     .filteredOn(event -> event.what() == HistoryEvent.What.REPAIRED)
                     .singleElement()
@@ -167,7 +214,7 @@ class WorkloadsTest {
                 Namespace.run("ip route add 10.42.2.0/24 dev ol-test");
                 applied = List.of(
                         new Change.AddRoute(Route.plain(Prefix.parse("10.42.2.0/24"), Ipv4.parse("192.0.2.2"))));
-                pass(1446, true);
+                pass(1380, true);
                 socket.send(packet);
             }
             assertThat(Namespace.run("nft list chain inet other seen")).contains("packets 1 ");

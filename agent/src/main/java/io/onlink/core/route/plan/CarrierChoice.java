@@ -3,6 +3,8 @@ package io.onlink.core.route.plan;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Plan.Candidates;
 import io.onlink.linux.model.Device;
@@ -71,21 +73,35 @@ final class CarrierChoice {
         Link link = links.get(way.via().linkOr(settings.tunnel()));
         boolean encrypted = way.takesEsp() && facts.encrypted(way.endpoint());
         int linkMtu = link == null ? 0 : link.mtu();
-        // IPv6 must also fit the peer's tunnel MTU: the peer could not forward a packet that arrives in fragments.
-        int common = family == Family.IPV6 && peer.tunnelMtu() > 0 ? Math.min(tunnelMtu, peer.tunnelMtu()) : tunnelMtu;
+        int common = family == Family.IPV6 ? commonMtu(peer, tunnelMtu) : tunnelMtu;
         int carried = Carriers.mtu(way.carrier(), common, encrypted);
-        // With br_netfilter, this host joins a workload's IPv6 fragments and cuts them to the route's MTU. They must
-        // fit the peer's bridge.
-        boolean bridged = family == Family.IPV6 && !settings.bridge().isEmpty();
-        int fitting = bridged ? Math.min(carried, carriers.smallestMtu(common)) : carried;
-        int max = Math.min(linkMtu, Math.max(family.minMtu(), fitting));
+        int bridge = family == Family.IPV6 ? bridgeMtu(peer, common) : Integer.MAX_VALUE;
+        int max = Math.min(linkMtu, Math.max(family.minMtu(), Math.min(carried, bridge)));
         int measured = facts.mtu(peer, family, way.via().link())
                 .orElseGet(() -> installed
-                        .filter(route -> !bridged || route.mtu() != carriers.smallestMtu(common))
+                        .filter(route -> route.mtu() != bridge)
                         .map(route -> inheritedMtu(route, way, ways, links, tunnelMtu))
                         .orElse(0));
         int mtu = measured == 0 ? max : Math.min(max, Math.max(family.minMtu(), measured));
         return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
+    }
+
+    /** IPv6 must also fit the peer's tunnel, because the peer could not forward a packet that arrives in fragments. */
+    private static int commonMtu(Peer peer, int tunnelMtu) {
+        int room =
+                peer.features().contains(Feature.MTU_OF_BRIDGE) ? Carriers.ENCRYPTION_ROOM - Attachment.GRE_HEADER : 0;
+        return peer.tunnelMtu() > 0 ? Math.min(tunnelMtu, peer.tunnelMtu() + room) : tunnelMtu;
+    }
+
+    /**
+     * Returns the largest IPv6 packet that the peer's bridge takes. With br_netfilter, this host reassembles a
+     * workload's fragments and cuts them to the route's MTU, so path MTU discovery cannot make them fit that bridge.
+     */
+    private int bridgeMtu(Peer peer, int commonMtu) {
+        if (peer.tunnelMtu() > 0 && peer.features().contains(Feature.MTU_OF_BRIDGE)) {
+            return peer.tunnelMtu() - Attachment.GRE_HEADER;
+        }
+        return settings.bridge().isEmpty() ? Integer.MAX_VALUE : carriers.smallestMtu(commonMtu, carriers.encrypts());
     }
 
     /**

@@ -31,6 +31,9 @@ public record Carriers(
     public static final Carriers PLAIN =
             new Carriers(List.of(new SharedIpip()), Optional.empty(), false, false, List.of());
 
+    /** The most bytes by which encryption lowers the MTU of a path. WireGuard needs that many more than IPIP. */
+    public static final int ENCRYPTION_ROOM = 40;
+
     /** The bytes around an ESP packet's ciphertext: IPv4 header, ESP header, and AES-GCM's IV and ICV (RFC 4106). */
     private static final int AROUND_CIPHERTEXT = 20 + 8 + 8 + 16;
 
@@ -113,14 +116,19 @@ public record Carriers(
                 : List.of();
     }
 
+    /** Returns the MTU in bytes for a new network of workloads, which leaves room for encryption. */
+    public int workloadMtu(int tunnelMtu) {
+        return smallestMtu(tunnelMtu, true);
+    }
+
     /** Returns the MTU in bytes that fits every carrier but the fallbacks, given the IPIP tunnel's MTU. */
-    public int smallestMtu(int tunnelMtu) {
+    int smallestMtu(int tunnelMtu, boolean encrypted) {
         return list.stream()
                 // With encryption, WireGuard counts too: its MTU is only a few bytes lower, and all paths may use it.
                 .filter(carrier -> !carrier.isFallback()
-                        || (encrypts && carrier.format().outer().equals(Optional.of(Outer.WIREGUARD))))
+                        || (encrypted && carrier.format().outer().equals(Optional.of(Outer.WIREGUARD))))
                 .mapToInt(carrier ->
-                        mtu(carrier, tunnelMtu, encrypts && carrier.wireGuard().isEmpty()))
+                        mtu(carrier, tunnelMtu, encrypted && carrier.wireGuard().isEmpty()))
                 .min()
                 .orElse(tunnelMtu);
     }

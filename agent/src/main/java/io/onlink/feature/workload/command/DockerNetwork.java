@@ -55,8 +55,7 @@ final class DockerNetwork {
         }
         String advice = before28 ? acceptPeers(network) : "";
         Optional<String> found = inspect(DockerScript.format(network));
-        if (!(found.orElse("") + " ")
-                .startsWith(DockerScript.summary(network) + (before28 ? " " : " nat-unprotected"))) {
+        if (!DockerScript.isUpToDate(network, found.orElse(""), !before28)) {
             if (found.isPresent()) {
                 remove();
             }

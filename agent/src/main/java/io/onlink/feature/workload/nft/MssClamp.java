@@ -11,12 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rules that lower the TCP MSS (RFC 9293 section 3.7.1) in replies from the mesh to a forwarded port. Such a connection must not depend on
- * path MTU discovery:
+ * Rules that lower the TCP MSS (RFC 9293 section 3.7.1) in the SYN segments that arrive from the mesh. These
+ * connections must not depend on path MTU discovery:
  *
  * <ul>
- *   <li>A peer as the client would lower its MTU to this host's node IP, and with it that of its tunnel.
- *   <li>This host as the client would hang. Linux does not cache the route to a local address, so an open socket never sees the new MTU.
+ *   <li>A workload whose MTU exceeds that of an encrypted path would hang if it drops ICMP.
+ *   <li>A peer as the client of a forwarded port would lower its MTU to this host's node IP, and with it that of its
+ *       tunnel.
+ *   <li>This host as the client of a forwarded port would hang. Linux does not cache the route to a local address, so
+ *       an open socket never sees the new MTU.
  * </ul>
  */
 final class MssClamp {
@@ -80,7 +83,7 @@ final class MssClamp {
     /**
      * The rules for the packets that arrive on these links. Each base chain gets one rule, because all packets of the host pass it.
      *
-     * @param forwardedPort matches the connections
+     * @param forwardedPort matches the connections to forwarded ports
      * @param local matches the packets with a source address of this host
      */
     static List<NftRule> rules(NftMatch forwardedPort, List<String> links, NftMatch local) {
@@ -96,8 +99,7 @@ final class MssClamp {
                 ByteBuffer.allocate(Short.BYTES).putShort(OWN_MSS).array());
         List<NftRule> rules = new ArrayList<>();
         rules.add(new NftRule(
-                FORWARD.name(),
-                maybeSyn.and(forwardedPort).then(NftExpression.goTo(TO_ROUTE)).steps()));
+                FORWARD.name(), maybeSyn.then(NftExpression.goTo(TO_ROUTE)).steps()));
         rules.add(new NftRule(
                 INPUT.name(),
                 forwardedPort.then(NftExpression.goTo(TO_SMALLEST)).steps()));
