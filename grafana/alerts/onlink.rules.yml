@@ -88,7 +88,7 @@ groups:
                 "kind", "$1", "verdict", "(.*)"),
               "kind", "blocked", "verdict", "protocol_4_dropped|indirect_only|no_keys") == 1
             or label_replace(onlink_peer_relay == 1, "kind", "relayed", "", "")
-            or label_replace(onlink_peer_encryption{state=~"negotiating|blocked|refused|failed"} == 1, "kind", "plain", "", "")
+            or label_replace(onlink_peer_encryption{state=~"negotiating|blocked|exposed|refused|failed"} == 1, "kind", "plain", "", "")
             or label_replace(
               avg_over_time(onlink_peer_probe_loss_ratio[5m]) > 0.2 and onlink_peer_probe_loss_ratio > 0.1
               and on (job, instance, peer) onlink_peer_verdict{verdict=~"ok|lossy"}, "kind", "lossy", "", ""))
@@ -103,7 +103,7 @@ groups:
                 "kind", "$1", "verdict", "(.*)"),
               "kind", "blocked", "verdict", "protocol_4_dropped|indirect_only|no_keys")
             or label_replace(onlink_relayed_peers, "kind", "relayed", "", "")
-            or label_replace(onlink_encryption_peers{state=~"negotiating|blocked|refused|failed"}, "kind", "plain", "", "")
+            or label_replace(onlink_encryption_peers{state=~"negotiating|blocked|exposed|refused|failed"}, "kind", "plain", "", "")
             or instance:onlink_pair_faults{kind="lossy"}) > 0
       # Hosts that cause the faults of their pairs: they have at least two, with most of their peers, and no other host
       # has many more. The label peer has the name of the host itself, so that it matches the other end of each pair.

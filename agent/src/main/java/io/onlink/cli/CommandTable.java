@@ -106,7 +106,7 @@ final class CommandTable {
             Option.of(Setting.OVERLAY_CIDR, "Default: a private /16 that this host does not use."),
             Option.of(Setting.NODE_IP, "Default: the address from which this host reaches other networks."),
             Option.of(Setting.SUBNET, "Default: auto."),
-            Option.of(Setting.ENCRYPT, "Default: asked at a terminal, otherwise off."),
+            Option.of(Setting.ENCRYPT, "Default: auto, which encrypts all traffic with a public address."),
             Option.of(Setting.BRIDGE, "Default: " + Defaults.BRIDGE + "."));
     private static final List<Option> JOIN = with(
             settings(

@@ -118,7 +118,7 @@ record Comparison(
     List<String> fixes(String key) {
         Map<String, List<String>> values = differences.getOrDefault(key, Map.of());
         Setting setting = Setting.ofKey(key).orElse(null);
-        if (setting == null || (setting == Setting.ENCRYPT && values.containsKey("off"))) {
+        if (setting == null) {
             return List.of();
         } else if (setting == Setting.SHARED_RULES || setting == Setting.ACCESS || setting == Setting.ALLOW) {
             String copy = "on a host with the right access rules, run 'onlink set shared-rules=true',"

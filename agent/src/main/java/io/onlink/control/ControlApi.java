@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Listen;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
@@ -58,6 +59,7 @@ public final class ControlApi implements AutoCloseable {
     private static final Ipv4 LOOPBACK = Ipv4.parse("127.0.0.1");
 
     private final Config config;
+    private final LiveConfig settings;
     private final HttpClients clients;
     private final Path socket;
     private final Agent agent;
@@ -111,7 +113,7 @@ public final class ControlApi implements AutoCloseable {
      * @param featurePages creates the pages of the features, which get this host's status from its argument
      */
     public ControlApi(
-            Config config,
+            LiveConfig settings,
             Agent agent,
             List<Subsystem> subsystems,
             SeedReport seeds,
@@ -122,7 +124,8 @@ public final class ControlApi implements AutoCloseable {
             History history) {
         this.seeds = seeds;
         this.publicIp = publicIp;
-        this.config = config;
+        this.settings = settings;
+        this.config = settings.get();
         this.socket = config.runDir().resolve("onlink.sock");
         this.agent = agent;
         this.clients = new HttpClients(agent::self);
@@ -166,7 +169,9 @@ public final class ControlApi implements AutoCloseable {
                                         .filter(PeerStatus::isEncrypted)
                                         .map(one -> one.peer().name() + "\n")
                                         .collect(Collectors.joining()))),
-                page("/v1/mesh", status -> Response.lines(200, InvitationPage.text(config, status, publicIps()))),
+                page(
+                        "/v1/mesh",
+                        status -> Response.lines(200, InvitationPage.text(settings.get(), status, publicIps()))),
                 new Endpoint("GET", "/v1/history", false, () -> Response.lines(200, history.text())),
                 new Endpoint("GET", "/v1/history.json", false, () -> Response.json(history.json())),
                 Endpoint.below("/v1/explain/", address -> explain(address, false)),
@@ -320,7 +325,7 @@ public final class ControlApi implements AutoCloseable {
         return Response.lines(
                 200,
                 (file.isEmpty() ? "" : Path.of(file).toAbsolutePath()) + "\n"
-                        + config.effective().stream()
+                        + settings.get().effective().stream()
                                 .filter(line -> !line.isDefault())
                                 .map(line -> line.setting().key() + "\t"
                                         + Problem.printable(line.origin().text()) + "\t"

@@ -61,7 +61,9 @@ public final class InvitationPage {
                             && (config.hasChosenOverlay() || config.overlay().equals(List.of(Defaults.OVERLAY))))
                     || line.setting() == Setting.WIREGUARD
                     || (line.setting() == Setting.BRIDGE && config.bridge().isPresent());
-            if (shared && (follows || !line.isDefault())) {
+            // An agent of 0.8.0 refuses the word auto, and a newer agent has it anyway.
+            boolean implied = line.setting() == Setting.ENCRYPT && config.encrypt() == Config.Encrypt.AUTO;
+            if (shared && !implied && (follows || !line.isDefault())) {
                 for (String value : line.value().split(",", -1)) {
                     add(lines, line.setting(), value);
                 }

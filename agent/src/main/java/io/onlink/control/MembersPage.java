@@ -27,8 +27,6 @@ final class MembersPage {
     private static final Set<String> RULES =
             Set.of(Setting.OVERLAY_CIDR.key(), Setting.MIN_PREFIX_LENGTH.key(), Setting.AUTHORITY.key());
 
-    private static final String PREFER = "'onlink set encrypt=prefer'";
-
     private static final int MAX_VALUES = 8;
 
     private MembersPage() {}
@@ -90,7 +88,7 @@ final class MembersPage {
         String mode = host.state() == Survey.State.DEAD ? "" : host.encrypt();
         return mode
                 + host.report()
-                        .filter(any -> !mode.equals("off"))
+                        .filter(report -> !mode.equals("off") || report.encrypted() > 0)
                         .map(report -> ":" + report.encrypted() + "/" + report.peers())
                         .orElse("");
     }
@@ -113,9 +111,13 @@ final class MembersPage {
         if (names(survey, host -> !host.encrypt().equals("require")).isEmpty() && survey.complete()) {
             return new Require("in_use", List.of(), "all hosts require encryption");
         }
-        List<String> off = names(survey, host -> host.encrypt().equals("off"));
-        if (!off.isEmpty()) {
-            return new Require("no", off, notAllEncrypt(survey, off));
+        List<String> unable = names(survey, host -> !host.member().features().contains(Feature.KEY_EXCHANGE));
+        if (!unable.isEmpty()) {
+            return new Require(
+                    "no",
+                    unable,
+                    "require is not safe: it would cut off " + Problem.some(unable)
+                            + "; upgrade the agent there, or load the module xfrm_user");
         }
         List<String> plain = names(
                 survey,
@@ -126,25 +128,15 @@ final class MembersPage {
             return new Require(
                     "no",
                     plain,
-                    "require is not safe: some traffic of " + Problem.some(plain)
-                            + " is not encrypted; see 'onlink status " + plain.get(0) + "'");
-        }
-        List<String> noPolicies = names(
-                survey,
-                host -> host.member().encrypt().equals("off")
-                        && !host.member().features().contains(Feature.KEY_EXCHANGE));
-        if (!noPolicies.isEmpty()) {
-            return new Require(
-                    "no",
-                    noPolicies,
-                    "require is not safe: it needs the module xfrm_user on " + Problem.some(noPolicies));
+                    "some traffic of " + Problem.some(plain)
+                            + " is not encrypted; to encrypt all traffic, run 'onlink set encrypt=require'");
         }
         if (!survey.off().isEmpty()) {
             return new Require(
                     "unknown",
                     survey.off(),
-                    "require may cut off hosts that are off: " + Problem.some(survey.off()) + "; start them and run "
-                            + PREFER + " there, or forget them as 'onlink status' advises");
+                    "require may cut off hosts that are off: " + Problem.some(survey.off())
+                            + "; start them, or forget them as 'onlink status' advises");
         }
         // One end of a pair is enough to judge it.
         List<String> unknown = names(survey, host -> host.report().isEmpty());
@@ -160,26 +152,11 @@ final class MembersPage {
         return new Require("yes", List.of(), "require is safe: all pairs of hosts encrypt");
     }
 
-    private static String notAllEncrypt(Survey survey, List<String> off) {
-        if (off.size() == survey.withSubnets().size()) {
-            return "no host encrypts; to begin, run " + PREFER;
-        }
-        List<String> byWireGuard = names(
-                survey,
-                host -> host.report()
-                        .filter(report -> report.encrypted() > 0 && report.encrypted() == report.peers())
-                        .isPresent());
-        return (Set.copyOf(byWireGuard).containsAll(off)
-                        ? "all traffic of " + Problem.some(off) + " is encrypted, but encrypt is off there"
-                        : "require is not safe: it would cut off " + Problem.some(off))
-                + "; run " + PREFER + " there";
-    }
-
     private static List<String> names(Survey survey, Predicate<Host> which) {
         return survey.withSubnets().stream().filter(which).map(Host::name).toList();
     }
 
-    /** The status is 409 unless this host can set {@code encrypt: require}. */
+    /** The status is 409 unless all pairs encrypt already, so that {@code encrypt: require} would change nothing. */
     static Response requireIsSafe(Survey survey) {
         Require require = require(survey);
         return Response.text(require.safe.equals("yes") ? 200 : 409, require.text);

@@ -74,9 +74,7 @@ public final class MeshApi implements Subsystem {
     private final Supplier<NodeStatus> status;
     private final Roster roster;
     private final Supplier<Map<String, String>> settings;
-    private final Set<String> defaults;
-    private final Map<String, Long> namedHashes = new HashMap<>();
-    private final Map<String, Long> defaultHashes = new HashMap<>();
+    private final Supplier<Set<String>> defaults;
     private final Refusals refusals;
     private long refusalsAskedAt = System.nanoTime() - REFUSALS_PAUSE;
     private final Requests requests;
@@ -91,7 +89,7 @@ public final class MeshApi implements Subsystem {
      * @param status supplies this host's status
      * @param otherKeys supplies the addresses from which gossip with an unknown key has come in the last hour
      * @param settings supplies this host's values of the settings that should be equal on all hosts
-     * @param defaults the keys of the settings that are not named on this host
+     * @param defaults supplies the keys of the settings that are not named on this host
      * @param probes says which peers do not answer through the tunnel
      */
     public MeshApi(
@@ -99,16 +97,14 @@ public final class MeshApi implements Subsystem {
             Supplier<Set<String>> otherKeys,
             Roster roster,
             Supplier<Map<String, String>> settings,
-            Set<String> defaults,
+            Supplier<Set<String>> defaults,
             ProbeResults probes,
             Requests.Sender sender) {
         this.status = status;
         this.otherKeys = otherKeys;
         this.roster = roster;
         this.settings = settings;
-        // A change of a setting begins a new run of the agent.
-        Comparison.hashes(settings.get())
-                .forEach((key, hash) -> (defaults.contains(key) ? defaultHashes : namedHashes).put(key, hash));
+
         this.defaults = defaults;
         this.refusals = new Refusals(
                 roster.name(),
@@ -179,6 +175,11 @@ public final class MeshApi implements Subsystem {
 
     @Override
     public void measure(Readings to) {
+        Map<String, Long> namedHashes = new HashMap<>();
+        Map<String, Long> defaultHashes = new HashMap<>();
+        Set<String> unnamed = defaults.get();
+        Comparison.hashes(settings.get())
+                .forEach((key, hash) -> (unnamed.contains(key) ? defaultHashes : namedHashes).put(key, hash));
         to.set(Metric.SHARED_SETTING, namedHashes);
         to.set(Metric.DEFAULT_SETTING, defaultHashes);
     }
@@ -278,7 +279,8 @@ public final class MeshApi implements Subsystem {
 
     private byte[] page(Question question) {
         return switch (question.page()) {
-            case REPORT -> ReportCodec.encode(Report.of(status.get(), settings.get(), defaults, question.maxPaths()));
+            case REPORT ->
+                ReportCodec.encode(Report.of(status.get(), settings.get(), defaults.get(), question.maxPaths()));
             case STATUS -> bytes(StatusPage.text(status.get()));
             case STATUS_TABLE -> bytes(StatusTable.withoutColour(status.get()));
             case STATUS_JSON -> bytes(StatusJson.status(status.get()));
@@ -321,7 +323,7 @@ public final class MeshApi implements Subsystem {
             Optional<Answer> answer = Optional.ofNullable(answers.get(member.boot()));
             Optional<Report> report = Optional.empty();
             if (member.kind() == MemberStatus.Kind.SELF) {
-                report = Optional.of(Report.of(own, settings.get(), defaults, maxPaths));
+                report = Optional.of(Report.of(own, settings.get(), defaults.get(), maxPaths));
             } else if (isOk(answer)) {
                 report = codec.decode(answer.orElseThrow().body(), maxPaths);
             }

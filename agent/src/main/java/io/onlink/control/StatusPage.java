@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -81,21 +82,40 @@ public final class StatusPage {
                         ? "has " + count(peers.size(), "peer") + ", not probed"
                         : "reaches " + reached + " of " + count(peers.size(), "peer")
                                 + (unknown == 0 ? "" : " (" + unknown + " not measured)");
-        long encrypted = peers.stream().filter(PeerStatus::isEncrypted).count();
-        boolean able =
-                status.problems().stream().noneMatch(problem -> problem.code() == Code.ENCRYPT && !problem.isNote());
-        String traffic;
-        // With require, a pair without keys has no traffic.
-        if ((able && self.encrypt().equals("require")) || (encrypted > 0 && encrypted == peers.size())) {
-            traffic = "traffic is encrypted";
-        } else if (encrypted > 0) {
-            traffic = "traffic with " + encrypted + " of " + peers.size() + " peers is encrypted";
-        } else {
-            boolean willing = able && peers.isEmpty() && self.encrypt().equals("prefer");
-            traffic = willing ? "traffic is encrypted with peers that can" : "traffic is not encrypted";
-        }
         String subnets = self.subnets().isEmpty() ? "no subnet" : Prefix.joined(self.subnets());
-        return self.name() + " (" + self.nodeIp() + ", " + subnets + ") " + reach + "; " + traffic;
+        return self.name() + " (" + self.nodeIp() + ", " + subnets + ") " + reach + "; " + traffic(status);
+    }
+
+    /** Says which traffic is encrypted. A pair that requires encryption and lacks keys has no traffic. */
+    private static String traffic(NodeStatus status) {
+        List<PeerStatus> peers = status.peers();
+        if (peers.isEmpty()) {
+            return switch (status.self().encrypt()) {
+                case "require" -> "traffic is encrypted";
+                case "prefer" -> "traffic is encrypted with peers that can";
+                case "auto" -> "traffic is encrypted if an address is public";
+                default -> "traffic is not encrypted";
+            };
+        }
+        long readable = peers.stream().filter(PeerStatus::isReadable).count();
+        long exposed = peers.stream()
+                .filter(one -> one.isReadable() && one.peer().isPublic())
+                .count();
+        if (readable == 0) {
+            return "traffic is encrypted";
+        } else if (readable == peers.size() && exposed == 0) {
+            return "traffic is not encrypted";
+        }
+        List<String> parts = new ArrayList<>();
+        BiConsumer<Long, String> add = (number, form) -> {
+            if (number > 0) {
+                parts.add(form.formatted(parts.isEmpty() ? count(number, "peer") : number));
+            }
+        };
+        add.accept(peers.size() - readable, "encrypted to %s");
+        add.accept(readable - exposed, "plain to %s on the private network");
+        add.accept(exposed, "plain to %s on a public path");
+        return "traffic is " + String.join(", ", parts);
     }
 
     /** A line {@code problem} or {@code note} for each cause, and a line {@code fix} if there is advice. */

@@ -9,7 +9,6 @@ import io.onlink.core.status.PeerStatus;
 import io.onlink.linux.rtnetlink.ForwardingSwitch;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** What {@code /readyz?strict} adds: faults that a rollout would bring to every node. One broken peer is not among them. */
@@ -37,23 +36,18 @@ final class StrictReadiness {
         }
         List<PeerStatus> live =
                 status.peers().stream().filter(peer -> peer.silence().isEmpty()).toList();
-        if (!wasReady
-                && !live.isEmpty()
-                && live.stream().allMatch(peer -> isRefused(peer, status.self().encrypt()))) {
+        if (!wasReady && !live.isEmpty() && live.stream().allMatch(StrictReadiness::isRefused)) {
             return Optional.of(
-                    "the setting encrypt refuses all running peers; use prefer on all nodes between off and require");
+                    "encryption is required, and no running peer offers it; upgrade them with encrypt: prefer first");
         }
         wasReady = true;
         return Optional.empty();
     }
 
-    /** Follows from the settings of both, so it is known before the key exchange has begun. A pair on WireGuard is not refused. */
-    private static boolean isRefused(PeerStatus peer, String encrypt) {
-        Set<Feature> theirs = peer.peer().features();
-        return switch (encrypt) {
-            case "require" -> !theirs.contains(Feature.ENCRYPT) && !peer.isEncrypted();
-            case "off" -> theirs.contains(Feature.ENCRYPT_REQUIRED) && !peer.isEncrypted();
-            default -> false;
-        };
+    /** This follows from the advertisements, so it is known before the key exchange. WireGuard can still encrypt. */
+    private static boolean isRefused(PeerStatus peer) {
+        return peer.peer().requiresEncryption()
+                && !peer.peer().features().contains(Feature.ENCRYPT)
+                && !peer.isEncrypted();
     }
 }

@@ -2,6 +2,7 @@ package io.onlink.daemon;
 
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.inet.Prefix;
@@ -76,7 +77,10 @@ import org.slf4j.LoggerFactory;
 final class Core {
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
+    /** These are the settings at the start of this run. {@link #settings} has the present value of {@code encrypt}. */
     final Config config;
+
+    final LiveConfig settings;
     final Version version;
     final Resources resources = new Resources();
     final EventQueue events = new EventQueue();
@@ -111,10 +115,11 @@ final class Core {
     /** Holds the objects of a member of the mesh: the loop, gossip, the reconciler, and the cache of peers. */
     record Joined(Agent agent, Membership membership, Reconciler reconciler, PeerCacheFile peerCache) {}
 
-    Core(Config config, Version version) {
-        this.config = config;
+    Core(LiveConfig settings, Version version) {
+        this.settings = settings;
+        this.config = settings.get();
         this.version = version;
-        this.control = new RunControl(config, version, events);
+        this.control = new RunControl(settings, version, events);
         this.watchdog =
                 new LoopWatchdog(config.resync(), ConfigFileCheck.credentials().isPresent());
         this.metrics = new AgentMetrics(version.version(), version.revision(), config.metricsPeerSeries());
@@ -132,7 +137,7 @@ final class Core {
             history.beginRun();
             add(new LoopStatus(
                     config.nodeName(), config.tunnel(), config.autoSubnet().isPresent(), history));
-            add(new SettingsReport(config));
+            add(new SettingsReport(settings));
             return body.run();
         } catch (ExitException e) {
             LOG.error("{}", e.text());
@@ -176,7 +181,7 @@ final class Core {
         add(new AddressReport(startup.links(), history));
         add(new DiskReport(startup.memory().directory()));
         ControlApi api = resources.add(new ControlApi(
-                config,
+                settings,
                 control,
                 subsystems(),
                 startup.seeds(),
@@ -292,6 +297,7 @@ final class Core {
                         paths,
                         probes,
                         this::offers,
+                        startup.encryption()::updated,
                         new SubnetAnswers(startup.register(), gossip.driver, newMesh, System.nanoTime()),
                         startup.autoSubnet().isPresent()
                                 ? "run 'onlink renumber' to choose another one"

@@ -2,6 +2,7 @@ package io.onlink.daemon;
 
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.daemon.RunControl.End;
@@ -32,8 +33,9 @@ public final class Daemon {
      */
     public static int run(Config config, Version version) {
         Carryover carryover = new Carryover();
+        LiveConfig settings = new LiveConfig(config);
         while (true) {
-            Core core = new Core(config, version);
+            Core core = new Core(settings, version);
             int status = core.run(() -> Wiring.run(core, carryover));
             End end = core.control.reason();
             if (end != End.RESTART && end != End.RENUMBER) {

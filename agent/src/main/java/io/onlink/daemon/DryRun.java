@@ -2,6 +2,7 @@ package io.onlink.daemon;
 
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.control.ControlApi;
 import io.onlink.control.MeshApi;
 import io.onlink.control.MeshWide;
@@ -28,7 +29,7 @@ public final class DryRun {
 
     /** Runs an agent on {@code platform} until it is told to leave, and returns the exit status. */
     public static int run(Config config, Version version, Platform platform) {
-        Core core = new Core(config, version);
+        Core core = new Core(new LiveConfig(config), version);
         return core.run(() -> {
             Startup startup = Startup.load(core, platform, new AtomicReference<>());
             ControlApi api = core.api(startup, status -> FeaturePages.endpoints(config, Optional::empty, status));
@@ -47,7 +48,7 @@ public final class DryRun {
                     Set::of,
                     roster,
                     () -> MeshWide.of(config, startup.keys().keyring(), Optional.empty()),
-                    MeshWide.defaults(config),
+                    () -> MeshWide.defaults(config),
                     PathFacts.NONE,
                     gossip.driver().delivery()::send));
             api.joined(new ControlApi.Member(roster, meshApi, Optional::empty, Optional::empty, Map::of));

@@ -5,6 +5,7 @@ import io.onlink.base.http.Endpoint;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.feature.access.AccessPage;
 import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.encryption.ModePage;
 import io.onlink.feature.encryption.RekeyPage;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.NameService;
@@ -38,6 +39,7 @@ public record FeaturePages(
                         ServicesPage.endpoints(() -> joined.get().map(FeaturePages::services)),
                         AccessPage.endpoints(config, status),
                         RekeyPage.endpoints(() -> joined.get().map(FeaturePages::encryption), status),
+                        ModePage.endpoints(() -> joined.get().map(FeaturePages::encryption)),
                         PingPage.endpoints(config, status, () -> joined.get().map(FeaturePages::paths)),
                         WorkloadPage.endpoints(() -> joined.get().flatMap(parts -> parts.workloads.page())),
                         new KeysApi(() -> joined.get().map(FeaturePages::rotations)).endpoints(),

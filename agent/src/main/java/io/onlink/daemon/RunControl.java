@@ -2,6 +2,7 @@ package io.onlink.daemon;
 
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ipv4;
@@ -61,6 +62,7 @@ public final class RunControl implements ControlApi.Agent {
     }
 
     private final Config given;
+    private final LiveConfig settings;
     private final Version version;
     private final EventQueue events;
     private final Thread hook = Worker.thread("shutdown", this::stopOnSignal);
@@ -74,8 +76,9 @@ public final class RunControl implements ControlApi.Agent {
 
     private volatile boolean joined;
 
-    public RunControl(Config config, Version version, EventQueue events) {
-        this.given = config;
+    public RunControl(LiveConfig settings, Version version, EventQueue events) {
+        this.settings = settings;
+        this.given = settings.get();
         this.version = version;
         this.events = events;
     }
@@ -208,7 +211,7 @@ public final class RunControl implements ControlApi.Agent {
                 nodeIp,
                 subnets,
                 version.version(),
-                given.encrypt().name().toLowerCase(Locale.ROOT));
+                settings.get().encrypt().name().toLowerCase(Locale.ROOT));
     }
 
     @Override

@@ -35,7 +35,8 @@ import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.state.StoredKeys;
 import io.onlink.extension.original.OriginalState;
-import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.encryption.EspSupport;
+import io.onlink.feature.encryption.OwnEncryption;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.grants.GrantFiles;
 import io.onlink.feature.lan.Lans;
@@ -92,7 +93,7 @@ public record Startup(
         SeedReport seeds,
         NodeStateFile state,
         Optional<AutoSubnet> autoSubnet,
-        Encryption.Support encryption,
+        OwnEncryption encryption,
         UnreachablePrefixes unreachable) {
     /**
      * Reads the key files and state files, and detects the node IP. If this method fails, it has added no routes,
@@ -150,10 +151,16 @@ public record Startup(
         TunnelSettings links = host.links(nodeIp, auto == null ? config.subnets() : auto.subnets(auto.first()));
         platform.checkFirstStart(config, kernel, linux);
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
-        Encryption.Support encryption = Encryption.check(config, linux, nodeIp);
+        EspSupport esp = EspSupport.check(config, linux, nodeIp);
+        if (memory.facts().get(FactsFile.Fact.PUBLIC_PAIRS).isEmpty()) {
+            // An earlier run that has left IPsec policies did encrypt, even if its state directory is lost.
+            OwnEncryption.firstStart(memory.facts(), hadPeers(config, linux, register) && !esp.hasLeftovers());
+        }
         UnreachablePrefixes unreachable =
                 core.add(new UnreachablePrefixes(config, links, disk, register, () -> NameServers.of(Path.of("/"))));
         PublicAddress publicAddress = publicAddress(config, nodeIp, nodeKey.key(), grants, memory, core, foundAddress);
+        OwnEncryption encryption =
+                new OwnEncryption(core.settings, esp, memory.facts(), publicAddress.site(), System::nanoTime);
         SeedReport seeds = core.add(new SeedReport(
                 config,
                 memory.seeds(),
@@ -186,6 +193,13 @@ public record Startup(
         startup.keepSeedsReachable(Set::of);
         keys.checkForDeletion(keys.keyring());
         return startup;
+    }
+
+    /** Returns whether an earlier run has had peers. Their routes show that even without a state directory. */
+    private static boolean hadPeers(Config config, LinuxKernel linux, HostRegister register) throws KernelException {
+        return !register.gone().isEmpty()
+                || !PeerCacheFile.read(config.stateDir()).isEmpty()
+                || !linux.dump().table().routes().isEmpty();
     }
 
     /** Reads the list of hosts that were removed from the mesh, and aborts the startup if this host is on that list. */

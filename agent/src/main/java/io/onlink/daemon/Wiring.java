@@ -31,6 +31,7 @@ import io.onlink.feature.carrier.CarrierReport;
 import io.onlink.feature.carrier.CarrierSetup;
 import io.onlink.feature.carrier.UdpModule;
 import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.encryption.EspSupport;
 import io.onlink.feature.fastpath.FastPath;
 import io.onlink.feature.grants.Authority;
 import io.onlink.feature.grants.GrantAdvice;
@@ -139,8 +140,14 @@ final class Wiring {
         boolean guarded = guard.coversCarriers();
         OtherNics otherNics = core.add(new OtherNics(config, links, guarded));
 
-        Optional<FastPath> fastPath =
-                FastPath.of(config, links.nodeIp(), guard, linux, history).map(core::add);
+        Optional<FastPath> fastPath = FastPath.of(
+                        config,
+                        links.nodeIp(),
+                        guard,
+                        linux,
+                        startup.encryption().esp()::limitsOffload,
+                        history)
+                .map(core::add);
         Optional<AccessControl> access =
                 AccessControl.of(config, subnets, guarded, history).map(core::add);
         if (access.isPresent()) {
@@ -156,24 +163,26 @@ final class Wiring {
             core.add(new UdpModule(LinuxKernel::hasUdpPortsNow, core::restart));
         }
 
-        Encryption.Support support = startup.encryption().with(carriers.features());
-        boolean lacksEsp = !support.obstacle().isEmpty();
+        EspSupport esp = startup.encryption().esp();
+        esp.carriersAre(config, carriers.features());
         PathSettings pathSettings = PathSettings.of(
                 config,
                 links,
                 carriers,
                 startup.nodeKey().wireGuard(),
-                lacksEsp,
+                new PathSettings.Ipsec(esp::fails, esp::hasPolicies),
                 ListFile.reached(disk).stored());
         Relaying relaying = new Relaying(config, pathSettings, history);
         PathSubsystem paths = new PathSubsystem(
                 pathSettings, relaying.relay(), guard, startup.keys()::keyring, startup.keyProofs(), events, history);
         Encryption.Loop forEncryption = new Encryption.Loop(
                 paths::esp,
+                events::pathsChanged,
+                startup.register()::gone,
                 () -> core.watchdog.passed("the encryption thread"),
                 () -> startup.keyProofs().isPending() || startup.exclusions().hasRemovedLately(System.nanoTime()),
                 fastPath.isPresent() ? fastPath.get()::endLeases : () -> {});
-        Encryption encryption = core.add(new Encryption(config, links, support, forEncryption, history));
+        Encryption encryption = core.add(new Encryption(links, startup.encryption(), forEncryption, history));
         core.add(paths);
         core.add(relaying);
 
@@ -236,8 +245,9 @@ final class Wiring {
                 api::status,
                 () -> gossip.sockets().counters().unknownKeys().keySet(),
                 roster,
-                () -> tokens.addTo(MeshWide.of(config, startup.keys().keyring(), authority)),
-                MeshWide.defaults(config),
+                () -> tokens.addTo(
+                        MeshWide.of(core.settings.get(), startup.keys().keyring(), authority)),
+                () -> MeshWide.defaults(core.settings.get()),
                 paths,
                 driver.delivery()::send));
         pages.set(new FeaturePages(services, encryption, paths, workloads, rotations, hostNames, nameService));
@@ -264,7 +274,7 @@ final class Wiring {
         return Stream.of(
                         fastPath.stream(),
                         access.map(rules -> rules.protection(services.local()::running)).stream(),
-                        encryption.protections().stream(),
+                        Stream.of(encryption),
                         guard.protections().stream(),
                         others.stream())
                 .<Protection>flatMap(stage -> stage)

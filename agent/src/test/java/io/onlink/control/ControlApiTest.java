@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.command.client.ControlClient;
@@ -50,9 +51,9 @@ class ControlApiTest {
                 new FactsFile(StateDirectory.of(state)),
                 new SeedReport.Surroundings(place -> false, () -> 0),
                 history);
-        RunControl agent = new RunControl(config, new Version("0", "0"), new EventQueue());
+        RunControl agent = new RunControl(new LiveConfig(config), new Version("0", "0"), new EventQueue());
         return new ControlApi(
-                config,
+                new LiveConfig(config),
                 agent,
                 subsystems,
                 seeds,

@@ -9,6 +9,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
@@ -329,7 +330,8 @@ class StatusPagesTest {
         NodeName added = peer(name, "wireguard", PathVerdict.OK);
         Peer peer = peers.remove(peers.size() - 1);
         SharedNat nat = new SharedNat(false, Optional.of(Ipv4.parse(privateIp)), false, false);
-        peers.add(new Peer(added, peer.nodeIp(), peer.subnets(), 0, Set.of(), 0, List.of(), nat));
+        peers.add(
+                new Peer(added, peer.nodeIp(), peer.subnets(), 0, Set.of(), 0, List.of(), nat, false, PairMode.PLAIN));
         return added;
     }
 

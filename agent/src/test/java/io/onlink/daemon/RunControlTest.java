@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.base.http.Response;
 import io.onlink.core.loop.EventQueue;
 import java.util.List;
@@ -16,7 +17,7 @@ class RunControlTest {
     @Test
     void leaveIsRefusedWhileStopping() throws Exception {
         Config config = FreshHost.reader().read(List.of("--subnet", "10.42.1.0/24"), Map.of());
-        RunControl control = new RunControl(config, new Version("0", "0"), new EventQueue());
+        RunControl control = new RunControl(new LiveConfig(config), new Version("0", "0"), new EventQueue());
         CompletionStage<Response> asked = control.requestLeave();
         control.refuseLeave();
         Response stopping = Response.text(

@@ -47,6 +47,7 @@ import io.onlink.core.status.PairStatus;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.carrier.LocalHost;
 import io.onlink.feature.carrier.Selection;
+import io.onlink.feature.encryption.OwnEncryption;
 import io.onlink.feature.encryption.ipsec.EspMessage;
 import io.onlink.feature.encryption.ipsec.EspProtection;
 import io.onlink.feature.encryption.ipsec.EspReconciler;
@@ -125,7 +126,7 @@ final class WiredAgent implements AutoCloseable {
                 new NodeName("a"),
                 new Run(6, 1, 5114, "test", Optional.empty()),
                 new Claim(NODE_IP, config.subnets(), 1, grant, true, Reservations.NONE),
-                new Capabilities(Set.of(), Attachment.NONE));
+                new Capabilities(OwnEncryption.wish(config.encrypt()), Attachment.NONE));
         Reconciler reconciler = new Reconciler(
                         kernel,
                         links,
@@ -193,21 +194,14 @@ final class WiredAgent implements AutoCloseable {
     }
 
     private Stream<Protection> encrypt(Carriers carriers) throws KernelException {
-        if (config.encrypt() == Config.Encrypt.OFF) {
-            return Stream.of();
-        }
+
         Set<Feature> features = EnumSet.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT);
         features.addAll(carriers.features());
-        if (config.encrypt() == Config.Encrypt.REQUIRE) {
-            features.add(Feature.ENCRYPT_REQUIRED);
-        }
+        features.addAll(OwnEncryption.wish(config.encrypt()));
+        EspSettings settings = new EspSettings(NODE_IP, features, 40_000, List.of(Outer.IPIP), List.of());
 
-        EspReconciler esp = new EspReconciler(
-                new EspSettings(NODE_IP, true, features, 40_000, List.of(Outer.IPIP), List.of()),
-                resources.add(Xfrm.open()),
-                new NoNetwork(),
-                random);
-        EspProtection protection = new EspProtection(esp, () -> now, result -> {});
+        EspReconciler esp = new EspReconciler(settings, resources.add(Xfrm.open()), new NoNetwork(), random);
+        EspProtection protection = new EspProtection(esp, () -> settings, () -> now, result -> {});
         observers.add(report -> {
             protection.observe(report.result(), report.peers(), report.paths(), false);
             try {

@@ -23,6 +23,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Identity;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -103,7 +104,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
                                                         List.of(new Ipv4(SUBNETS + (number << 8) + 2))))
                                                 : List.of())));
         contact = new Contact(nodeIp, PORT, self.boot());
-        EspSettings settings = new EspSettings(nodeIp, true, features, TEST_PORT, List.of(), List.of());
+        EspSettings settings = new EspSettings(nodeIp, features, TEST_PORT, List.of(), List.of());
         keys = features.contains(Feature.ENCRYPT) ? new EspReconciler(settings, esp.kernel, this, mesh.random) : null;
         nextPass = System.nanoTime();
     }
@@ -234,7 +235,7 @@ final class PlayedPeer implements PacketSink, EspReconciler.Network {
         }
         try {
             EspReconciler.Result result = keys.reconcile(
-                    Map.of(agent.nodeIp(), new EspPeer(agent, true, false, false)),
+                    Map.of(agent.nodeIp(), new EspPeer(agent, PairMode.REQUIRE, false, false)),
                     message.map(one -> Map.of(agent.nodeIp(), one)).orElse(Map.of()),
                     System.nanoTime());
             pair = result.pairs().get(agent.nodeIp());

@@ -65,7 +65,7 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
         CarrierSettings carriers = own.nextInt(4) > 0 ? usual : any(CARRIERS, own);
         Encrypt encrypt = own.nextInt(4) > 0
                 ? any(List.of(Encrypt.PREFER, Encrypt.REQUIRE), mesh)
-                : any(List.of(Encrypt.values()), own);
+                : any(List.of(Encrypt.OFF, Encrypt.PREFER, Encrypt.REQUIRE), own);
         return new Setup(carriers, plan.encrypts() ? encrypt : Encrypt.OFF, own.nextInt(4) / 3);
     }
 
@@ -136,7 +136,7 @@ record Setup(CarrierSettings carriers, Encrypt encrypt, int segment) {
 
     private Set<Feature> encryptionFeatures() {
         return switch (encrypt) {
-            case OFF -> Set.of();
+            case OFF, AUTO -> Set.of();
             case PREFER -> Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT);
             case REQUIRE -> Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED);
         };

@@ -44,14 +44,9 @@ final class SimEncryption implements EspReconciler.Network {
         this.random = random;
         List<Outer> shared = List.of(Outer.IPIP, Outer.FOU);
         EspSettings settings = new EspSettings(
-                host.ip,
-                true,
-                host.setup.features(false),
-                TEST_PORT,
-                shared,
-                host.setup.requires() ? shared : List.of());
-        this.protection =
-                new EspProtection(new EspReconciler(settings, host.ipsec, this, random), agent::now, this::passed);
+                host.ip, host.setup.features(false), TEST_PORT, shared, host.setup.requires() ? shared : List.of());
+        this.protection = new EspProtection(
+                new EspReconciler(settings, host.ipsec, this, random), () -> settings, agent::now, this::passed);
     }
 
     /** Takes over what a previous run has left. */

@@ -60,7 +60,7 @@ final class SimPaths implements ProbeIo, PathIo, TunnelQuestions {
         Fallbacks.Self own = new Fallbacks.Self(
                 host.name, host.nodeKey.wireGuard(), address, self.features(), false, RelayPolicy.always());
         this.paths = new Paths(
-                new PathSettings(own, List.of(subnet), "tunl0", host.setup.encrypt(), false),
+                new PathSettings(own, List.of(subnet), "tunl0", PathSettings.Ipsec.WORKS),
                 this,
                 this,
                 world.random().split(),

@@ -178,7 +178,7 @@ public record CarrierSettings(
         if (mode == Mode.VTI && ipv6) {
             values.problem(Setting.MODE, "vti carries IPv4 only; for IPv6, remove mode and keep encrypt");
         }
-        if (mode == Mode.VTI && config.encrypt() == Config.Encrypt.OFF) {
+        if (mode == Mode.VTI && config.encrypt().compareTo(Config.Encrypt.PREFER) < 0) {
             values.problem(Setting.MODE, "vti needs keys; set encrypt to prefer or require");
         }
         if (mode == Mode.VTI && !header.orElse(OuterHeader.DEFAULT).equals(OuterHeader.DEFAULT)) {

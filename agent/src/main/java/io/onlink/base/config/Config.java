@@ -267,9 +267,15 @@ public record Config(
                 .toList();
     }
 
-    /** Whether packets between nodes are encrypted. */
+    /** Returns whether these settings ask for encryption with every peer, given the address on this host's NIC. */
+    public boolean encryptsAllPairs(Ipv4 nic) {
+        return encrypt == Encrypt.AUTO ? nic.crossesInternet() : encrypt != Encrypt.OFF;
+    }
+
+    /** What this host asks for. The stricter wish of two hosts decides whether their packets are encrypted. */
     public enum Encrypt {
         OFF,
+        AUTO,
         PREFER,
         REQUIRE
     }

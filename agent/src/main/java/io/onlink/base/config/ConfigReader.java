@@ -249,7 +249,8 @@ public final class ConfigReader {
                 values.one(Setting.NAMES, ValueParser::bool, false),
                 values.oneUnless("none", Setting.CNI, ValueParser::absolute),
                 values.one(Setting.KUBERNETES, ValueParser::bool, false),
-                values.one(Setting.ENCRYPT, text -> ValueParser.choice(Config.Encrypt.class, text), Config.Encrypt.OFF),
+                values.one(
+                        Setting.ENCRYPT, text -> ValueParser.choice(Config.Encrypt.class, text), Config.Encrypt.AUTO),
                 CarrierSettings.read(values),
                 values.one(Setting.NEXTHOPS, text -> ValueParser.choice(Nexthops.class, text), Nexthops.AUTO),
                 values.one(Setting.GUARD, text -> ValueParser.choice(PacketGuard.class, text), PacketGuard.AUTO),

@@ -184,10 +184,10 @@ public enum Setting {
             "Whether the agent runs in a pod and uses the API server: for seeds, to clear NetworkUnavailable, and to remove deleted Nodes.",
             "The Kubernetes manifests set it. The node-name must be that of the Node."),
     ENCRYPT(
-            Form.one("WHEN", "", "off").scope(INVITED, COMPARED),
-            "Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require"
-                    + " (no traffic with other peers).",
-            "Set prefer on every node, then require on every node. Firewalls must allow IP protocol 50 (ESP)."),
+            Form.one("WHEN", "", "auto").scope(INVITED, COMPARED),
+            "Which traffic between nodes must be encrypted: auto (that with a public address), require (all), prefer"
+                    + " (all, with plain text as the fallback) or off.",
+            "The stricter value of two nodes counts. Firewalls must allow IP protocol 50 (ESP) or UDP port 5118."),
     ACCESS(
             Form.one("MODE", "", "off"),
             "Whether other hosts need a rule in allow to reach this host's subnets and LANs: off, count (only show what would be denied) or enforce. Needs the guard of nftables.",

@@ -113,6 +113,14 @@ public record Ipv4(int bits) implements Ip {
         return bits >>> 24 == 10 || bits >>> 20 == 0xac1 || bits >>> 16 == 0xc0a8 || bits >>> 22 == 0x191;
     }
 
+    /**
+     * Whether packets with this address may cross the internet. No router there carries link-local addresses, or the
+     * documentation range 192.0.2.0/24 (RFC 5737), which examples and labs use as a LAN.
+     */
+    public boolean crossesInternet() {
+        return isPublic() && !isLinkLocal() && bits >>> 8 != 0xc00002;
+    }
+
     /** Whether a host can have it on the internet. */
     public boolean isPublic() {
         return isUnicast() && !isPrivate();

@@ -29,7 +29,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.boot.BootSettings;
-import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.encryption.EspSupport;
 import io.onlink.feature.grants.command.token.Tokens;
 import io.onlink.feature.hostcheck.command.HostFirewall;
 import io.onlink.feature.names.HostNames;
@@ -122,7 +122,7 @@ public final class HostCommands {
      */
     private static List<String> unencryptedPeers(Config config) {
         AgentClient agent = AgentClient.at(config.location());
-        Set<NodeName> encrypted = Encryption.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
+        Set<NodeName> encrypted = EspSupport.allowsWireGuard(config) ? Set.copyOf(agent.encryptedPeers()) : Set.of();
         Stream<String> off = PeerCacheFile.readIfAllowed(config.stateDir()).stream()
                 .filter(advert -> !advert.features().contains(Feature.ENCRYPT))
                 .filter(advert -> !(advert.features().contains(Feature.WIREGUARD) && encrypted.contains(advert.name())))

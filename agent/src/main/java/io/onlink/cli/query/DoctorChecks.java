@@ -18,6 +18,7 @@ import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
@@ -27,7 +28,9 @@ import io.onlink.core.route.plan.LinkPlan;
 import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.original.OriginalState;
@@ -37,7 +40,9 @@ import io.onlink.feature.access.AccessPolicy;
 import io.onlink.feature.access.AccessTable;
 import io.onlink.feature.carrier.CarrierSetup;
 import io.onlink.feature.carrier.Selection;
-import io.onlink.feature.encryption.Encryption;
+import io.onlink.feature.encryption.EspSupport;
+import io.onlink.feature.encryption.OwnEncryption;
+import io.onlink.feature.encryption.xfrm.Xfrm;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.hostcheck.Coexistence;
@@ -144,9 +149,13 @@ public final class DoctorChecks {
         }
         Coexistence.firstStart(config, dump, kernel).map(Code.OTHER_IPIP::error).ifPresent(problems::add);
         boolean guarded = checkGuard();
-        Encryption.obstacle(config)
-                .ifPresent(why -> problems.add(
-                        Encryption.withoutEsp(why.text(), guarded && Encryption.wireGuardSuffices(config, kernel))));
+        if (nodeIp.filter(self ->
+                        config.encryptsAllPairs(self) || peers(self).stream().anyMatch(Peer::wantsEsp))
+                .isPresent()) {
+            Xfrm.problem()
+                    .ifPresent(why -> problems.add(EspSupport.withoutEsp(
+                            why.text(), guarded && EspSupport.wireGuardSuffices(config, kernel))));
+        }
         checkManagers(config.tunnel(), config.tunnel());
         if (config.bridge().isPresent()) {
             checkManagers(config.bridge().get(), config.bridge().get());
@@ -350,8 +359,9 @@ public final class DoctorChecks {
         }
     }
 
-    /** Checks forwarding, firewall and routes as a running agent does, for each peer that this host routes to. */
-    private void checkTraffic(TunnelSettings links, Carriers carriers) throws KernelException {
+    /** Returns the peers that this host routes to, as the agent has stored them. */
+    private List<Peer> peers(Ipv4 self) {
+        Set<Feature> own = OwnEncryption.wish(config, new FactsFile(StateDirectory.of(config.stateDir())));
         Map<Ipv4, List<Prefix>> subnets = new TreeMap<>();
         dump.table()
                 .routes()
@@ -362,12 +372,27 @@ public final class DoctorChecks {
         List<Peer> peers = new ArrayList<>();
         subnets.forEach((gateway, routes) -> {
             Advertisement advert = stored.get(gateway);
-            peers.add(
-                    advert == null
-                            ? new Peer(new NodeName(gateway.toString()), gateway, routes, 0, Set.of(Feature.ENCRYPT))
-                            : new Peer(
-                                    advert.name(), gateway, routes, 0, advert.features(), 0, List.of(), natTo(advert)));
+            Set<Feature> theirs =
+                    advert == null ? Set.of(Feature.ENCRYPT, Feature.PLAIN_IN_PRIVATE) : advert.features();
+            boolean isPublic = self.crossesInternet() || gateway.crossesInternet();
+            peers.add(new Peer(
+                    advert == null ? new NodeName(gateway.toString()) : advert.name(),
+                    gateway,
+                    routes,
+                    0,
+                    theirs,
+                    0,
+                    List.of(),
+                    advert == null ? SharedNat.NONE : natTo(advert),
+                    isPublic,
+                    PairMode.of(own, theirs, isPublic)));
         });
+        return peers;
+    }
+
+    /** Checks forwarding, firewall and routes as a running agent does, for each peer that this host routes to. */
+    private void checkTraffic(TunnelSettings links, Carriers carriers) throws KernelException {
+        List<Peer> peers = peers(links.nodeIp());
         PathFacts facts = PathFacts.NONE;
         List<Hop> hops = Plan.of(carriers, links, facts, new PeerView(peers, List.of()), dump, Set.of())
                 .hops(carriers, links, facts, dump);

@@ -127,13 +127,7 @@ public final class InitCommand {
         host.nameNetwork();
         Config config = settings.check();
         checkOverlay(config);
-        if (!settings.has(Setting.ENCRYPT)
-                && !config.insecure()
-                && questions.confirm(
-                        "Encrypt traffic between hosts? Firewalls must allow IP protocol 50 (ESP) or UDP port 5118.")) {
-            settings.add(Setting.ENCRYPT, "require");
-            config = settings.check();
-        }
+
         host.check(config);
         if (call.has(Options.GRANTS)) {
             // The grant has this name, whatever the host is called later.
@@ -165,9 +159,6 @@ public final class InitCommand {
         }
         settings.write(config);
         out.println("created " + settings.file() + " for the mesh " + Prefix.joined(config.overlay()));
-        if (!settings.has(Setting.ENCRYPT)) {
-            out.println("traffic between hosts is not encrypted; to change that, run: onlink set encrypt=prefer");
-        }
     }
 
     /** The agent then knows that the mesh has no earlier members to wait for. */

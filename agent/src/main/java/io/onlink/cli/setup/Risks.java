@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -53,14 +52,14 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
      *
      * @param off the lasting hosts that have lost their routes without a leave
      * @param carriers the names of those in use, and "relaying" if this host is a relay
-     * @param againstRequire why not all pairs are known to encrypt
+     * @param hasAgent whether this host's agent runs
      */
     record Mesh(
             List<Prefix> ownSubnets,
             List<Advertisement> peers,
             List<NodeName> off,
             Set<String> carriers,
-            Supplier<Optional<String>> againstRequire) {
+            boolean hasAgent) {
         /** The state files are there without an agent too. A running one writes them up to five seconds late. */
         static Mesh read(Config config) {
             List<Advertisement> peers = PeerCacheFile.read(config.stateDir());
@@ -75,7 +74,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                             .filter(name -> !present.contains(name))
                             .toList(),
                     agent.liveStatus().carriers(),
-                    agent::objectionToRequire);
+                    agent.isRunning());
         }
 
         boolean isAlone() {
@@ -138,13 +137,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 Risk.Kind.ROUTES,
                 !covers(after.lans(), before.lans()),
                 "peers would lose their way to a LAN of this host; let another host offer it first");
-        add(
-                risks,
-                Risk.Kind.ENCRYPTION,
-                before.encrypt() == Config.Encrypt.OFF && startsToRequire(mesh),
-                "encrypt=require would cut off hosts that do not encrypt yet",
-                "set",
-                "encrypt=prefer");
+
         add(
                 risks,
                 Risk.Kind.CARRIER,
@@ -158,18 +151,19 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
     /** The risks that follow from the present state of the other hosts. */
     List<Risk> present(Mesh mesh) {
         List<Risk> risks = new ArrayList<>();
-        if (!mesh.isAlone() && startsToRequire(mesh)) {
-            mesh.againstRequire.get().map(Risk.Kind.ENCRYPTION::of).ifPresent(risks::add);
-        }
-        boolean stopsEncrypting = changes(Setting.ENCRYPT) && after.encrypt() == Config.Encrypt.OFF;
-        List<NodeName> strict = mesh.names(Risks::requires);
+        boolean requires = !mesh.isAlone() && startsToRequire(mesh);
+        List<NodeName> unable = mesh.names(advert -> !advert.features().contains(Feature.KEY_EXCHANGE));
         add(
                 risks,
                 Risk.Kind.ENCRYPTION,
-                stopsEncrypting && !strict.isEmpty(),
-                "encrypt=off would cut off " + Problem.some(strict) + ", where encryption is required",
-                "set",
-                "encrypt=prefer");
+                requires && !mesh.hasAgent,
+                "only a running agent can try encryption with the peers; start it first");
+        add(
+                risks,
+                Risk.Kind.ENCRYPTION,
+                requires && !unable.isEmpty(),
+                "encrypt=require would cut off " + Problem.some(unable)
+                        + "; upgrade the agent there, or load the module xfrm_user");
         List<NodeName> outside = mesh.names(advert ->
                 advert.subnets().stream().anyMatch(subnet -> accepts(before, subnet) && !accepts(after, subnet))
                         || advert.attachment().lans().stream()
@@ -198,7 +192,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         add(
                 risks,
                 Risk.Kind.HOSTS_OFF,
-                !mesh.off.isEmpty() && (stopsEncrypting || newAuthority || narrower),
+                !mesh.off.isEmpty() && (requires || newAuthority || narrower),
                 "the change may cut off hosts that are off: " + Problem.some(mesh.off)
                         + "; start them first, or run '" + Problem.forget(mesh.off) + "'"
                         + (before.authority().isPresent() ? " on the authority's host" : ""));

@@ -26,10 +26,12 @@ import io.onlink.command.system.SettingsLock;
 import io.onlink.control.InvitationPage;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.access.command.DroppedRules;
+import io.onlink.feature.encryption.OwnEncryption;
 import io.onlink.feature.grants.GrantFiles;
 import io.onlink.feature.hostcheck.command.Openings;
 import io.onlink.feature.names.ResolverFiles;
@@ -235,6 +237,7 @@ public final class SetCommand {
         } else {
             SettingsAdvice.likelyMistakes(before, after).forEach(text -> out.println("warning: " + text));
             check(before, after, false).forEach(problem -> out.println("note: " + problem));
+            refuse(dryRun ? List.of() : EncryptionTrial.run(before, after, force), before);
             if (!new Rollout(call, after, assignments)
                     .meshWide(before.differences(after).stream())
                     .isEmpty()) {
@@ -303,6 +306,11 @@ public final class SetCommand {
         if (changes.containsKey(Setting.ALLOW.key()) && !Assignment.editsList(assignments, Setting.ALLOW)) {
             DroppedRules.confirm(call, before, after);
         }
+        SettingsSwitch change = new SettingsSwitch(before, after, inUse, out);
+        if (!dryRun) {
+            change.openForEncryption();
+            refuse(EncryptionTrial.run(before, after, force), before);
+        }
         outcome.changed();
         outcome.put(
                 "changes",
@@ -314,7 +322,6 @@ public final class SetCommand {
                 .forEach(setting -> out.println(
                         before.nodeName() + ": " + setting.key() + (dryRun ? " would change from " : " changes from ")
                                 + value(before, after, setting) + " to " + value(after, before, setting)));
-        SettingsSwitch change = new SettingsSwitch(before, after, inUse, out);
         if (dryRun) {
             change.firewall()
                     .ifPresent(firewall ->
@@ -326,7 +333,7 @@ public final class SetCommand {
         }
         Optional<Network> network = SettingsAdvice.network(before);
         // Missing peers are no reason to send plain text again.
-        change.run(edit, force || after.encrypt().compareTo(before.encrypt()) > 0);
+        change.run(edit, force || isStricter(before, after));
         if (network.isPresent()) {
             NetworkCommand.updatePodman(AgentClient.at(after.location()), out);
         }
@@ -338,6 +345,13 @@ public final class SetCommand {
                                 && (problem.code() == Code.HTTP_PORT
                                         || problem.code().isLocal())))
                 .forEach(problem -> out.println("warning: " + problem));
+    }
+
+    private static boolean isStricter(Config before, Config after) {
+        return Stream.of(true, false)
+                .anyMatch(isPublic -> PairMode.wish(OwnEncryption.wish(after.encrypt()), isPublic)
+                                .compareTo(PairMode.wish(OwnEncryption.wish(before.encrypt()), isPublic))
+                        > 0);
     }
 
     private static String value(Config config, Config other, Setting setting) {
@@ -453,9 +467,6 @@ public final class SetCommand {
         } else {
             out.println(
                     "note: the other hosts need the same change; when this host is in the mesh, run this command again");
-        }
-        if (before.encrypt() == Config.Encrypt.OFF && after.encrypt() == Config.Encrypt.PREFER) {
-            out.println("To refuse unencrypted traffic once all hosts have prefer, run: onlink set encrypt=require");
         }
     }
 

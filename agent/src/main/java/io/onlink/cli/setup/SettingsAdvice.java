@@ -54,8 +54,7 @@ final class SettingsAdvice {
             out.println("For DNS in containers, run: onlink set dns=true");
         }
         if (config.encrypt() != Config.Encrypt.REQUIRE) {
-            out.println("For encryption, run: onlink set encrypt="
-                    + (config.encrypt() == Config.Encrypt.OFF ? "prefer" : "require"));
+            out.println("To encrypt all traffic, run: onlink set encrypt=require");
         }
     }
 
@@ -110,7 +109,7 @@ final class SettingsAdvice {
         if (config.carriers().udpPorts() == 1) {
             return Optional.empty();
         }
-        if (config.encrypt() != Config.Encrypt.OFF) {
+        if (config.encrypt().compareTo(Config.Encrypt.PREFER) >= 0) {
             return Optional.of("udp-ports: encryption hides the ports, so an encrypted pair stays one flow");
         }
         return Optional.of(

@@ -2,6 +2,7 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
@@ -31,7 +32,7 @@ final class SettingsSwitch {
 
     /**
      * This holds the host's firewall only if Onlink has opened ports in it before, and the new settings need other
-     * ports or protocols than the old settings.
+     * ports or protocols than the old settings. A change of {@code encrypt} counts, because 0.8.0 left ESP closed.
      */
     private final Optional<HostFirewall> firewall;
 
@@ -43,7 +44,9 @@ final class SettingsSwitch {
         this.mayOpenCni = inUse.mayOpenCni();
         this.maySetRights = inUse.maySetRights(Path.of(after.text(Setting.CONFIG)));
         this.out = out;
-        this.firewall = Openings.of(before).equals(Openings.of(after)) ? Optional.empty() : opened(after);
+        this.firewall = Openings.of(before).equals(Openings.of(after)) && !changesEncryption()
+                ? Optional.empty()
+                : opened(after);
     }
 
     /**
@@ -63,6 +66,17 @@ final class SettingsSwitch {
     static boolean finishFirewall(Config config, PrintStream out) throws ExitException {
         return opened(config).isPresent()
                 && HostFirewall.offer(config, DoctorChecks.underlay(config), true, question -> "", out);
+    }
+
+    private boolean changesEncryption() {
+        return before.differences(after).contains(Setting.ENCRYPT);
+    }
+
+    /** Opens what the old settings allow for, so that a trial of encryption does not fail at this host's firewall. */
+    void openForEncryption() throws ExitException {
+        if (changesEncryption()) {
+            open(Openings.of(before));
+        }
     }
 
     Optional<HostFirewall> firewall() {
@@ -144,8 +158,12 @@ final class SettingsSwitch {
         }
     }
 
-    /** Restarts the agent. Returns false if there is no agent to restart, or if systemd fails to restart it. */
+    /** Gives the agent the new settings, by a restart if need be. Returns false if there is no agent, or that fails. */
     private boolean restart(Config running, Config next) throws ExitException {
+        if (LiveConfig.needsNoRestart(running, next)
+                && AgentClient.at(running.location()).applyEncryption()) {
+            return true;
+        }
         // An agent restarts within its process, and would keep the rights of that process.
         if (maySetRights && Service.setRightsFor(next) && service) {
             return Programs.run("systemctl", "restart", Service.NAME).succeeded();

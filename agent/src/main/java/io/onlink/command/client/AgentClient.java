@@ -1,6 +1,7 @@
 package io.onlink.command.client;
 
 import io.onlink.base.config.AgentLocation;
+import io.onlink.base.config.Config;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.Privileges;
 import io.onlink.base.http.UserPages;
@@ -19,6 +20,7 @@ import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -185,12 +187,26 @@ public final class AgentClient {
     }
 
     /** Returns a line that tells the user why {@code encrypt: require} is not safe yet, or nothing if it is safe. */
-    public Optional<String> objectionToRequire() {
-        return tryAsk("GET", "/v1/require")
-                .or(() -> Optional.of(
-                        new Reply(UNAVAILABLE, "only a running agent knows whether all hosts encrypt; start it first")))
-                .filter(reply -> reply.status() != OK)
-                .map(reply -> Problem.printable(reply.body().strip()));
+    public Optional<Objection> tryEncryption(Config.Encrypt value) {
+        Reply reply = tryAsk("POST", "/v1/encrypt/try/" + value.name().toLowerCase(Locale.ROOT))
+                .orElse(new Reply(UNAVAILABLE, "the agent does not answer"));
+        return reply.status() == OK
+                ? Optional.empty()
+                : Optional.of(new Objection(Problem.printable(reply.body().strip()), reply.status() == UNAVAILABLE));
+    }
+
+    /** Says why a value of {@code encrypt} is not safe, and whether that may change within seconds. */
+    public record Objection(String text, boolean isPending) {}
+
+    public void cancelEncryptionTrial() {
+        var unused = tryAsk("POST", "/v1/encrypt/cancel");
+    }
+
+    /** Makes the agent take {@code encrypt} from its settings file. Returns false if it needs a restart for that. */
+    public boolean applyEncryption() {
+        return tryAsk("POST", "/v1/encrypt/apply")
+                .filter(reply -> reply.status() == OK)
+                .isPresent();
     }
 
     public Optional<List<Answers.OtherHost>> otherHosts() {

@@ -47,6 +47,9 @@ final class Advertiser {
 
     /** Updates this host's advertisement with the MTU and LANs found in {@code dump}, and the features' offers. */
     void follow(Dump dump) {
+        if (claim.feature(context.additions().features().apply(claim.now().features()))) {
+            context.membership().advertise(claim.now());
+        }
         attach(context.additions().offers().apply(settings.attachment(dump)));
     }
 

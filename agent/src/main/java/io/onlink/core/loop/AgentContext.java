@@ -3,6 +3,7 @@ package io.onlink.core.loop;
 import io.onlink.core.gossip.Membership;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KeyProofs;
@@ -10,6 +11,7 @@ import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.ProbeResults;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -54,6 +56,7 @@ public record AgentContext(
      * @param paths gives a snapshot of the path probes' results, from which a pass chooses carriers and MTUs
      * @param probes gives the live results of the path probes, for decisions on silent peers and for the report
      * @param offers lets the features add their offers to what this host advertises about its links and ports
+     * @param features updates the feature bits that can change during a run
      * @param newcomers decides what this host tells a member that wants a subnet
      * @param subnetAdvice tells the user what to do if another host owns this host's subnet
      */
@@ -61,6 +64,7 @@ public record AgentContext(
             Supplier<PathFacts> paths,
             ProbeResults probes,
             UnaryOperator<Attachment> offers,
+            UnaryOperator<Set<Feature>> features,
             Newcomers newcomers,
             String subnetAdvice) {}
 }

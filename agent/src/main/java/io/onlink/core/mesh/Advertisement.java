@@ -149,6 +149,10 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
         return new Advertisement(name, run, claim, new Capabilities(features(), now));
     }
 
+    public Advertisement featuring(Set<Feature> now) {
+        return new Advertisement(name, run, claim, new Capabilities(now, attachment()));
+    }
+
     public Advertisement identified(Identity by) {
         return new Advertisement(name, run.withIdentity(by), claim, capabilities);
     }

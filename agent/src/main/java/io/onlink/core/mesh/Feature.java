@@ -23,7 +23,7 @@ public enum Feature {
     VTI(5),
     /** The node understands the messages of the IPsec key exchange. */
     KEY_EXCHANGE(6),
-    /** The node encrypts by ESP with peers that do so too. A node without this feature may encrypt by WireGuard. */
+    /** The node can encrypt by ESP, and prefers that unless it has {@link #PLAIN_IN_PRIVATE}; see {@link PairMode}. */
     ENCRYPT(7),
     /** The node requires encryption: it exchanges no overlay traffic with its peers in clear text. */
     ENCRYPT_REQUIRED(8),
@@ -51,6 +51,12 @@ public enum Feature {
     DNS(23),
     /** The node runs 0.8.0 or later. It also sets the bits 9, 15, 19, 22 and 24, which 0.8.0 expects of its peers. */
     BASELINE(25),
+    /** The node does not ask for encryption between private addresses, but it encrypts if its peer asks. */
+    PLAIN_IN_PRIVATE(26),
+    /** The node prefers encryption, even if it cannot use ESP. {@link #PLAIN_IN_PRIVATE} limits that to public pairs. */
+    PREFERS_ENCRYPTION(27),
+    /** The node requires encryption for each pair with a public address. */
+    REQUIRES_IN_PUBLIC(28),
     /** The node's advertised MTU is the largest IPv6 packet that its bridge takes, plus the 4 bytes of GRE's header. */
     MTU_OF_BRIDGE(29);
 

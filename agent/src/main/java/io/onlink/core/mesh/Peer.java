@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  * @param features the features that the peer advertises
  * @param tunnelMtu the MTU in bytes that the peer advertises; see {@link Attachment#mtu}
  * @param lanRoutes the destinations of this host's routes to the LANs whose gateway the peer is
+ * @param isPublic whether the traffic with the peer may cross the internet
+ * @param mode whether that traffic is encrypted
  */
 public record Peer(
         NodeName name,
@@ -28,15 +30,17 @@ public record Peer(
         Set<Feature> features,
         int tunnelMtu,
         List<Prefix> lanRoutes,
-        SharedNat nat) {
+        SharedNat nat,
+        boolean isPublic,
+        PairMode mode) {
     /** Creates a peer that has no features, and whose path MTU is the tunnel's own MTU. */
     public Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets) {
         this(name, nodeIp, subnets, 0, Set.of());
     }
 
-    /** Creates a peer without LAN routes and shared NAT, whose own tunnel MTU is unknown. */
+    /** Creates an unencrypted peer without LAN routes and shared NAT, whose own tunnel MTU is unknown. */
     public Peer(NodeName name, Ipv4 nodeIp, List<Prefix> subnets, int mtu, Set<Feature> features) {
-        this(name, nodeIp, subnets, mtu, features, 0, List.of(), SharedNat.NONE);
+        this(name, nodeIp, subnets, mtu, features, 0, List.of(), SharedNat.NONE, false, PairMode.PLAIN);
     }
 
     public Peer {
@@ -47,6 +51,7 @@ public record Peer(
 
     /** Returns the peer that has sent {@code advert} and owns {@code subnets}, as the host {@code self} sees it. */
     public static Peer of(Advertisement advert, List<Prefix> subnets, Advertisement self) {
+        boolean isPublic = PairMode.isPublic(self, advert);
         return new Peer(
                 advert.name(),
                 advert.nodeIp(),
@@ -55,7 +60,18 @@ public record Peer(
                 advert.features(),
                 advert.attachment().mtu(),
                 List.of(),
-                SharedNat.between(self, advert));
+                SharedNat.between(self, advert),
+                isPublic,
+                PairMode.of(self.features(), advert.features(), isPublic));
+    }
+
+    /** Returns whether the pair's tunnel packets should travel in ESP. */
+    public boolean wantsEsp() {
+        return requiresEncryption() || (mode == PairMode.PREFER && features.contains(Feature.ENCRYPT));
+    }
+
+    public boolean requiresEncryption() {
+        return mode == PairMode.REQUIRE;
     }
 
     /** Returns the peer's address for display. A peer in this host's private network does not count as behind NAT. */
@@ -101,7 +117,9 @@ public record Peer(
     }
 
     public Peer withMtu(int bytes) {
-        return bytes == mtu ? this : new Peer(name, nodeIp, subnets, bytes, features, tunnelMtu, lanRoutes, nat);
+        return bytes == mtu
+                ? this
+                : new Peer(name, nodeIp, subnets, bytes, features, tunnelMtu, lanRoutes, nat, isPublic, mode);
     }
 
     /** Returns a copy with the subnets {@code others}, and without the LAN routes of an IP family that they lack. */
@@ -117,6 +135,6 @@ public record Peer(
         List<Prefix> carried = routes.stream()
                 .filter(route -> !route.family().among(own).isEmpty())
                 .toList();
-        return new Peer(name, nodeIp, own, mtu, features, tunnelMtu, carried, nat);
+        return new Peer(name, nodeIp, own, mtu, features, tunnelMtu, carried, nat, isPublic, mode);
     }
 }

@@ -362,7 +362,7 @@ public final class Reconciler {
             if (now.isEmpty()) {
                 return;
             }
-            DevicePlan.PeerUse use = DevicePlan.PeerUse.of(dump, view.peers(), facts, carriers);
+            DevicePlan.PeerUse use = DevicePlan.PeerUse.of(dump, view.peers(), facts);
             List<Change> deletions =
                     devicePlan.delete(dump, plan.devices().keySet(), leftOver, unused.later(), use, now.getAsLong());
             if (!deletions.isEmpty()) {

@@ -50,7 +50,12 @@ public final class FactsFile {
          * The tunnel's name, set while this host takes over another program's IPIP mesh with the packet guard off. It
          * lets the agent remind the user, also after a restart, to turn the guard on.
          */
-        TAKEOVER
+        TAKEOVER,
+        /**
+         * What {@code encrypt: auto} means for public pairs: {@code prefer} from an upgrade until all of them have been
+         * encrypted, and {@code require} for good after that. It is missing until version 0.9.0 has run on this host.
+         */
+        PUBLIC_PAIRS
     }
 
     private final StateDirectory state;

@@ -27,7 +27,10 @@ public enum Code {
             Doctor.FAILS,
             "",
             "the access rules cannot be written, are missing at boot, match no host, or do not stop a hostile member"),
-    ENCRYPT(Doctor.FAILS, "encrypt", "this host cannot encrypt, or a setting weakens the encryption"),
+    ENCRYPT(
+            Doctor.FAILS,
+            "encrypt",
+            "this host cannot encrypt, a setting weakens the encryption, or encryption slows other traffic"),
     NAME_IN_USE(Doctor.FAILS, "name", "another host has this host's name"),
     WRONG_KEY(Doctor.FAILS, "trouble", "a mesh key was deleted, and no peer answers under a remaining one"),
     KEY_FILE(Doctor.FAILS, "", "the key file cannot be used, or there is none"),
@@ -96,7 +99,8 @@ public enum Code {
     UNCONFIRMED(Doctor.PASSES, "", "a host that joined just after a rotation has not shown the new key yet"),
     OLD_AGENT(Doctor.PASSES, "", "a member runs an agent that is older than 0.8.0"),
     INDIRECT_ONLY(Doctor.PASSES, "", "a peer is heard only through other hosts"),
-    NOT_ENCRYPTED(Doctor.PASSES, "", "ESP does not pass, or only one of two hosts encrypts"),
+    NOT_ENCRYPTED(
+            Doctor.PASSES, "", "a pair should encrypt, but ESP and WireGuard do not pass, or the peer cannot encrypt"),
     NO_KEYS(Doctor.PASSES, "", "a pair that must encrypt waits for keys"),
     NO_TUNNEL(Doctor.PASSES, "", "gossip passes, but tunnel packets do not, or one way only"),
     NOT_IN_EFFECT(Doctor.PASSES, "", "a setting asks for a carrier that some peer or family does not use"),

@@ -5,9 +5,11 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.member.DeadHost;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -76,10 +78,12 @@ public record MemberStatus(
         return kind == Kind.ALIVE || kind == Kind.REFUSED;
     }
 
-    /** Returns the member's setting {@code encrypt}, as it advertises it: off, prefer or require. */
+    /** Returns the member's setting {@code encrypt}, as it advertises it: off, auto, prefer or require. */
     public String encrypt() {
-        return features.contains(Feature.ENCRYPT_REQUIRED)
-                ? "require"
-                : features.contains(Feature.ENCRYPT) ? "prefer" : "off";
+        PairMode inPrivate = PairMode.wish(features, false);
+        if (features.contains(Feature.REQUIRES_IN_PUBLIC) || PairMode.wish(features, true) != inPrivate) {
+            return "auto";
+        }
+        return inPrivate == PairMode.PLAIN ? "off" : inPrivate.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -13,12 +13,8 @@ import java.util.Locale;
  * @param hasKeys whether the kernel has a key for sending, in use or not
  */
 public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp, boolean hasKeys) {
-    /** The status of a peer's traffic if this node's setting {@code encrypt} is off. */
-    public static final PairStatus OFF_HERE = plain(Kind.OFF, "encrypt is off here");
-
-    /** The status if this node does not encrypt and the peer requires encryption, so that no traffic passes. */
-    public static final PairStatus REQUIRED_THERE =
-            plain(Kind.REFUSED, "it requires encryption, so there is no traffic; run 'onlink set encrypt=prefer' here");
+    /** The status of a pair whose mode is plain. */
+    public static final PairStatus NOT_ASKED = plain(Kind.OFF, "neither host asks for it");
 
     /** The status while this node and the peer are still exchanging IPsec keys. */
     public static final PairStatus EXCHANGING = plain(Kind.NEGOTIATING, "exchanging keys");
@@ -31,18 +27,20 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
         NEGOTIATING,
         /** Both nodes have IPsec keys, but ESP packets do not pass between them. */
         BLOCKED,
-        /** Traffic is not encrypted, because the peer has encryption off. */
+        /** Traffic on a private network is not encrypted, because the peer cannot encrypt. */
         PEER_OFF,
-        /** One node does not encrypt and the other requires it, so there is no traffic. */
+        /** Traffic on a public path is not encrypted, because the peer cannot encrypt. */
+        EXPOSED,
+        /** The pair requires encryption and the peer cannot encrypt, so there is no traffic. */
         REFUSED,
-        /** Traffic is not encrypted, because this node has encryption off. */
+        /** Traffic is not encrypted, because neither node asks for that. */
         OFF,
         /** This host's kernel refuses an IPsec state or policy. */
         FAILED;
 
         /** Returns whether encryption with the peer is in a state that a person has to repair. */
         public boolean isProblem() {
-            return this == BLOCKED || this == REFUSED || this == FAILED;
+            return this == BLOCKED || this == EXPOSED || this == REFUSED || this == FAILED;
         }
 
         /** Returns this state's name in metrics and JSON, such as {@code peer_off}. */
@@ -54,6 +52,11 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
     /** Returns a status for a peer for which this host has no IPsec key, and to which it sends no ESP. */
     public static PairStatus plain(Kind kind, String detail) {
         return new PairStatus(kind, detail, 0, false, false);
+    }
+
+    /** Returns a copy with another explanation. */
+    public PairStatus explained(String text) {
+        return new PairStatus(kind, text, since, sendsEsp, hasKeys);
     }
 
     /** Returns the status as a text for users, such as "encrypted since 2026-01-31T12:00:00Z". */

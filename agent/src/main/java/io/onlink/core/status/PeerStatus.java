@@ -48,6 +48,13 @@ public record PeerStatus(
         return !paths.isEmpty() && paths.stream().allMatch(PathStatus::up);
     }
 
+    /** Returns whether packets to the peer leave unencrypted. */
+    public boolean isReadable() {
+        return !peer.requiresEncryption()
+                && !isEncrypted()
+                && encryption.filter(PairStatus::sendsEsp).isEmpty();
+    }
+
     public boolean isEncrypted() {
         return encryption
                 .filter(pair -> pair.kind() == PairStatus.Kind.ENCRYPTED)

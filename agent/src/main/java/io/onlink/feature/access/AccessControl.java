@@ -130,7 +130,7 @@ public final class AccessControl implements Subsystem {
         if (!reconciler.isInPlace() && !status.equals(Status.STARTING)) {
             to.problem(Code.ACCESS.error("the access rules cannot be written, so they may be missing or outdated"));
         }
-        weakness(config).ifPresent(to::problem);
+        weakness(config, status.view().peers()).ifPresent(to::problem);
         if (otherAddresses != null) {
             otherAddresses.present().problem().ifPresent(to::problem);
         }
@@ -151,9 +151,9 @@ public final class AccessControl implements Subsystem {
         }
     }
 
-    static Optional<Problem> weakness(Config config) {
+    static Optional<Problem> weakness(Config config, List<Peer> peers) {
         List<String> gaps = new ArrayList<>();
-        if (config.encrypt() != Config.Encrypt.REQUIRE) {
+        if (!peers.stream().allMatch(Peer::requiresEncryption)) {
             gaps.add("without 'encrypt: require', a sender can forge its address");
         }
         if (config.authority().isEmpty()) {

@@ -2,6 +2,7 @@ package io.onlink.feature.carrier;
 
 import io.onlink.base.inet.Family;
 import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Carrier;
@@ -82,13 +83,14 @@ public final class CarrierReport implements Subsystem {
         log.update(problems());
     }
 
-    /** A better carrier counts too. A relay has a note of its own, and only neighbours can have direct routes. */
+    /** A better carrier counts too. Relays and encryption have their own notes, and direct routes need a neighbour. */
     private boolean isServed(Carrier wanted, Hop hop) {
         Carrier used = hop.way().carrier();
         return used.format().equals(wanted.format())
                 || carriers.indexOf(used) < carriers.indexOf(wanted)
                 || hop.way().isRelayed()
                 || hop.peer().nat().separates()
+                || (hop.peer().wantsEsp() && wanted.features().contains(Feature.SIT))
                 || (wanted.needsNeighbour()
                         && hop.ways().stream().noneMatch(way -> way.carrier().equals(wanted)));
     }

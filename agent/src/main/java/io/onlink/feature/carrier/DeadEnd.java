@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Discards the traffic to a neighbour until a trial has found that neighbour. The routes lead to the WireGuard link, which has no key for
- * them. An unreachable route would stop the trials too.
+ * Discards the traffic to a neighbour until a trial has found that neighbour. On a host without IPsec policies, it
+ * also discards traffic that must be encrypted until WireGuard is set up. The routes lead to the WireGuard link, which
+ * has no key for them. An unreachable route would stop the trials too.
  */
 record DeadEnd(Ipv4 nodeIp, WireGuardKeyPair keys) implements Carrier {
     /** The overhead is WireGuard's, because both set the MTU of one link. */
@@ -57,7 +58,9 @@ record DeadEnd(Ipv4 nodeIp, WireGuardKeyPair keys) implements Carrier {
     /** A peer with WireGuard is known to answer trials. */
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
-        return peer.nat().beside() && peer.features().contains(Feature.WIREGUARD)
+        boolean waits =
+                peer.requiresEncryption() ? !facts.hasPolicies() : peer.nat().beside();
+        return waits && peer.features().contains(Feature.WIREGUARD)
                 ? Optional.of(new Way(
                         this,
                         peer.nodeIp(),

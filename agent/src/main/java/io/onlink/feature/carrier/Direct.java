@@ -1,7 +1,6 @@
 package io.onlink.feature.carrier;
 
 import io.onlink.base.config.CarrierSettings;
-import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Feature;
@@ -21,23 +20,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plain routes to peers on the same link. They cannot be encrypted.
+ * Plain routes to peers on the same link. They cannot be encrypted, so a pair that prefers encryption keeps them only
+ * until it sends ESP.
  *
  * @param source the tunnel's address. The host's own connections keep it when the peer moves to another carrier
- * @param encrypts whether this node encrypts with peers that do
  */
-record Direct(Ipv4 source, boolean encrypts, Neighbours neighbours) implements Carrier {
+record Direct(Ipv4 source, Neighbours neighbours) implements Carrier {
     private static final Format FORMAT = new Format(2, "direct", 0, Set.of(Family.IPV4), Optional.empty());
 
     static final CarrierKind KIND = new CarrierKind(
             FORMAT,
             "`direct: auto`",
             Needs.NOTHING,
-            config -> config.carriers().direct() == CarrierSettings.Direct.AUTO
-                    && config.encrypt() != Config.Encrypt.REQUIRE,
+            config -> config.carriers().direct() == CarrierSettings.Direct.AUTO,
             host -> host.links()
                     .subnet(Family.IPV4)
-                    .map(subnet -> new Direct(subnet.tunnelAddress().v4(), host.encrypts(), host.neighbours())));
+                    .map(subnet -> new Direct(subnet.tunnelAddress().v4(), host.neighbours())));
 
     @Override
     public Format format() {
@@ -61,22 +59,19 @@ record Direct(Ipv4 source, boolean encrypts, Neighbours neighbours) implements C
 
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
-        if (!isOffered(peer)) {
+        if (!peer.features().contains(Feature.DIRECT) || facts.encrypted(peer.nodeIp())) {
             return Optional.empty();
         }
         return neighbours.linkTo(peer.nodeIp()).map(link -> Way.of(this, peer.nodeIp(), Via.gateway(link, source)));
-    }
-
-    private boolean isOffered(Peer peer) {
-        return peer.features().contains(Feature.DIRECT)
-                && !(encrypts && peer.features().contains(Feature.ENCRYPT));
     }
 
     /** Allows all peers with this carrier, wherever they are: a peer may see a change of the topology first. */
     @Override
     public List<GuardRule> guardRules(Plan plan) {
         Set<Ipv4> senders = new HashSet<>();
-        plan.peers().stream().filter(one -> isOffered(one.peer())).forEach(one -> senders.addAll(one.endpoints()));
+        plan.peers().stream()
+                .filter(one -> one.sendsPlainText() && one.peer().features().contains(Feature.DIRECT))
+                .forEach(one -> senders.addAll(one.endpoints()));
         plan.kept().routes().stream()
                 .filter(route -> route.via().form() == Via.Form.GATEWAY)
                 .forEach(route -> senders.add(route.gateway()));

@@ -26,11 +26,9 @@ import java.util.Set;
  *
  * @param always whether this node asks for it on all paths
  * @param fallback whether it serves blocked paths. If not, it serves pairs in which a node asks for it always
- * @param encrypts whether this node encrypts with peers that do
  * @param ports the number of source ports
  */
-record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, boolean encrypts, int ports)
-        implements Carrier {
+record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, int ports) implements Carrier {
     private static final Format FORMAT = new Format(3, "udp", 28, Set.of(Family.IPV4), Optional.of(Outer.FOU));
 
     /** For the pairs in which a node has {@code udp: always}. */
@@ -55,7 +53,6 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, bo
                 host.header(),
                 host.config().carriers().udp() == CarrierSettings.Udp.ALWAYS,
                 fallback,
-                host.encrypts(),
                 host.config().carriers().udpPorts());
     }
 
@@ -103,7 +100,7 @@ record Fou(Ipv4 nodeIp, OuterHeader header, boolean always, boolean fallback, bo
     /** WireGuard or a relay may have passed its trials first. With ESP, this carrier fails wherever the tunnel does. */
     private boolean usesSlowerFallback(Peer peer, PathFacts facts, PeerLinks links) {
         return links.usesWireGuard(peer)
-                && !(encrypts && peer.features().contains(Feature.ENCRYPT))
+                && !peer.wantsEsp()
                 && facts.fallback(peer.name()).filter(agreed -> !agreed.first()).isPresent();
     }
 

@@ -23,8 +23,4 @@ public record LocalHost(
     OuterHeader header() {
         return config.carriers().header().orElse(OuterHeader.DEFAULT);
     }
-
-    boolean encrypts() {
-        return config.encrypt() != Config.Encrypt.OFF;
-    }
 }

@@ -20,13 +20,12 @@ import java.util.Set;
 record PeerSit(Ipv4 nodeIp, OuterHeader header) implements Carrier {
     private static final Format FORMAT = new Format(6, "sit", 20, Set.of(Family.IPV6), Optional.of(Outer.SIT));
 
-    /** The kernel's sit driver ignores IPsec policies for incoming packets, so a host that encrypts does without it. */
     static final CarrierKind KIND = new CarrierKind(
             FORMAT,
             "`mode: sit`",
             Needs.link("sit", "sit"),
             config -> config.carriers().hasPeerLinks(CarrierSettings.Mode.SIT),
-            host -> host.encrypts() ? Optional.empty() : Optional.of(new PeerSit(host.nodeIp(), host.header())));
+            host -> Optional.of(new PeerSit(host.nodeIp(), host.header())));
 
     @Override
     public Format format() {
@@ -43,9 +42,13 @@ record PeerSit(Ipv4 nodeIp, OuterHeader header) implements Carrier {
         return "mode: sit";
     }
 
+    /** The kernel's sit driver ignores IPsec policies for incoming packets, so an encrypted pair does without it. */
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
         Device device = new Device(links.name('s', peer), "sit", nodeIp, peer.nodeIp(), 0, 0, header);
-        return peer.features().contains(Feature.SIT) ? Optional.of(Way.through(this, device)) : Optional.empty();
+        boolean plain = !peer.requiresEncryption() && !facts.encrypted(peer.nodeIp());
+        return plain && peer.features().contains(Feature.SIT)
+                ? Optional.of(Way.through(this, device))
+                : Optional.empty();
     }
 }

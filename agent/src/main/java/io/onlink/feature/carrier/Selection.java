@@ -65,7 +65,6 @@ public final class Selection {
         List<Carrier> idle = Stream.<Carrier>of(Fou.on(host, true), new SharedGre(host.nodeIp(), host.header()))
                 .filter(carrier -> !list.contains(carrier))
                 .toList();
-        return new Carriers(
-                list, config.carriers().header(), host.encrypts(), config.encrypt() == Config.Encrypt.REQUIRE, idle);
+        return new Carriers(list, config.carriers().header(), idle);
     }
 }

@@ -53,6 +53,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
 
     private final Resources resources = new Resources();
     private final Listener listener;
+    private final EspSupport support;
     private final XfrmEvents events;
     private final Segmentation segments;
     private final DatagramChannel testSocket;
@@ -67,7 +68,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     /** Whether the loop has read the links since the last pass here. They may be new. */
     private final AtomicBoolean linksRead = new AtomicBoolean();
 
-    /** Whether the links have their segmentation offload off. */
+    /** Whether the links have their segmentation offload off. A run that has left keys may have turned it off. */
     private boolean limited;
 
     /** Told what the thread does. */
@@ -82,11 +83,18 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     /**
      * Opens the sockets, and takes over what a previous run has left.
      *
-     * @param settings given the port of the test socket
+     * @param settings gives the present settings, given the port of the test socket
      */
-    EncryptionThread(IntFunction<EspSettings> settings, String tunnel, Listener listener, Xfrm.PolicyListener policies)
+    EncryptionThread(
+            IntFunction<EspSettings> settings,
+            String tunnel,
+            EspSupport support,
+            Listener listener,
+            Xfrm.PolicyListener policies)
             throws KernelException, IOException {
         this.listener = listener;
+        this.support = support;
+        this.limited = support.hasLeftovers();
         this.links = List.of(tunnel);
         try {
             Xfrm xfrm = resources.add(Xfrm.open());
@@ -96,9 +104,9 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
             // Not bound to the node IP: the kernel chooses the source of a test as it does for the tunnel.
             testSocket = resources.add(DatagramChannel.open(StandardProtocolFamily.INET));
             testSocket.setOption(StandardSocketOptions.SO_RCVBUF, 1).bind(null).configureBlocking(false);
-            EspReconciler reconciler = new EspReconciler(
-                    settings.apply(testSocket.socket().getLocalPort()), xfrm, this, new SecureRandom());
-            protection = new EspProtection(reconciler, System::nanoTime, this::passed);
+            int port = testSocket.socket().getLocalPort();
+            EspReconciler reconciler = new EspReconciler(settings.apply(port), xfrm, this, new SecureRandom());
+            protection = new EspProtection(reconciler, () -> settings.apply(port), System::nanoTime, this::passed);
             protection.pass();
         } catch (KernelException | IOException e) {
             resources.close();
@@ -109,9 +117,12 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     void start(Messenger messenger) {
         ownBoot = messenger.keys().boot();
         gossip = messenger;
-        messenger.listen(
-                FrameType.KEYS, (from, boot, payload) -> receive(protection, ownBoot, this::wake, from, boot, payload));
         thread.start();
+    }
+
+    boolean receive(Ipv4 from, long boot, byte[] payload) {
+        // The peer repeats a message that comes before the start.
+        return gossip == null || receive(protection, ownBoot, this::wake, from, boot, payload);
     }
 
     /** Returns false if the message is malformed or forged. Static, so that its test needs no kernel. */
@@ -169,12 +180,13 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         nextPass = result.nextPass();
         listener.passed(result);
         // A key carries traffic one pass after it is installed, at the earliest.
-        boolean needed = result.pairs().values().stream().anyMatch(PairStatus::hasKeys);
+        boolean needed = result.pairs().values().stream().anyMatch(PairStatus::hasKeys) && Segmentation.mayCorruptEsp();
         if (needed != limited || (needed && linksRead.getAndSet(false))) {
             limited = !needed; // a failure is repeated
             segments.offload(links, !needed);
             limited = needed;
         }
+        support.limitsOffload(limited);
     }
 
     @Override

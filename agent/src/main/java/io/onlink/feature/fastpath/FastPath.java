@@ -16,6 +16,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.guard.PacketGuard;
 import io.onlink.feature.guard.rules.GuardCounts.Traffic;
+import io.onlink.linux.Offloads;
 import io.onlink.linux.bpf.BpfFilters;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,25 +74,37 @@ public final class FastPath implements Subsystem, Protection {
 
     private record Parts(Leases leases, NftTable rules, Attachments links, Handover handover) {}
 
-    /** Returns the fast path if the settings ask for it. Otherwise removes the programs of an earlier run. */
+    /**
+     * Returns the fast path if the settings ask for it. Otherwise removes the programs of an earlier run.
+     *
+     * @param espLimitsOffload whether encryption has turned segmentation off, which does not concern fast packets
+     */
     public static Optional<FastPath> of(
-            Config config, Ipv4 nodeIp, PacketGuard guard, LinuxKernel linux, History history) throws KernelException {
+            Config config,
+            Ipv4 nodeIp,
+            PacketGuard guard,
+            LinuxKernel linux,
+            BooleanSupplier espLimitsOffload,
+            History history)
+            throws KernelException {
         if (!config.fastPath()) {
             removeEarlierRun();
             return Optional.empty();
         }
-        return Optional.of(new FastPath(config, nodeIp, guard, linux.dump(), history));
+        return Optional.of(new FastPath(config, nodeIp, guard, linux.dump(), espLimitsOffload, history));
     }
 
     /** Loads the programs, and replaces those of an earlier run. Call it before the first pass of the loop. */
-    public FastPath(Config config, Ipv4 nodeIp, PacketGuard guard, Dump dump, History history) throws KernelException {
+    public FastPath(
+            Config config, Ipv4 nodeIp, PacketGuard guard, Dump dump, BooleanSupplier espLimitsOffload, History history)
+            throws KernelException {
         this.counted =
                 new FastTraffic(ProcFiles.counters().getOrDefault(config.tunnel(), LinkCounters.ZERO), guard.traffic());
         this.nodeIp = nodeIp;
         this.tunnel = config.tunnel();
         this.problems = new ProblemLog(history);
         this.uplink = uplink(dump);
-        this.parts = load(config, !guard.coversCarriers());
+        this.parts = load(config, !guard.coversCarriers(), espLimitsOffload);
         if (parts == null || !updateLinks(parts)) {
             stopEarlierRun();
         }
@@ -105,7 +119,7 @@ public final class FastPath implements Subsystem, Protection {
         }
     }
 
-    private @Nullable Parts load(Config config, boolean guardedByTc) {
+    private @Nullable Parts load(Config config, boolean guardedByTc, BooleanSupplier espLimitsOffload) {
         String release = System.getProperty("os.version", "");
         Optional<Problem> obstacle = FastPathObstacles.find(config, guardedByTc, release, kernelVersion());
         if (obstacle.isPresent()) {
@@ -125,7 +139,12 @@ public final class FastPath implements Subsystem, Protection {
                             tunnel,
                             bridge,
                             card -> FastPathObstacles.ofLinks(
-                                    config, card, release, offload -> offload.isOff(tunnel)))),
+                                    config,
+                                    card,
+                                    release,
+                                    offload -> offload.isOff(tunnel)
+                                            && !(offload == Offloads.SEGMENTATION
+                                                    && espLimitsOffload.getAsBoolean())))),
                     resources.add(new Handover()));
         } catch (KernelException e) {
             release();

@@ -34,9 +34,7 @@ final class FastPathObstacles {
         if (!config.masquerade()) {
             return Optional.of(note("it needs the connection tracking of 'masquerade: true'"));
         }
-        if (config.encrypt() == Config.Encrypt.REQUIRE) {
-            return Optional.of(note("it carries only plain IPIP, and this host has 'encrypt: require'"));
-        }
+
         if (guardedByTc) {
             return Optional.of(note("it needs the packet guard of nftables, and this host's guard uses tc"));
         }
@@ -54,9 +52,7 @@ final class FastPathObstacles {
             return Optional.of("the node IP is on the bridge " + uplink.name()
                     + ", where a container's own NAT can break before Linux 6.15");
         }
-        // The encryption turns the segmentation off for a reason that does not concern fast packets.
-        if (isOff.test(Offloads.CHECKSUM)
-                || (config.encrypt() == Config.Encrypt.OFF && isOff.test(Offloads.SEGMENTATION))) {
+        if (isOff.test(Offloads.CHECKSUM) || isOff.test(Offloads.SEGMENTATION)) {
             return Optional.of("an offload of " + config.tunnel() + " is off, and fast packets would skip that link;"
                     + " turn it off on " + uplink.name() + " instead, and run 'ethtool -K " + config.tunnel()
                     + " tx on tso on'");

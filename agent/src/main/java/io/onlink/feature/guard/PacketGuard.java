@@ -197,12 +197,13 @@ public final class PacketGuard implements Subsystem, GuardReadings {
         to.fact("filter", guard == null ? "off" : guard.backend() + (active ? "" : ", not active (see the log)"));
         Optional.ofNullable(sources).flatMap(SourceCheck::problem).ifPresent(to::problem);
         boolean tc = guard != null && !guard.coversCarriers();
-        if (tc && config.encrypt() != Config.Encrypt.OFF) {
+        if (tc && plan.peers().stream().anyMatch(one -> one.peer().wantsEsp())) {
             to.problem(Code.ENCRYPT
                     .note("tc cannot see into ESP, so encrypted peers are not limited to their own subnets")
                     .run("run", "onlink set guard=nftables"));
         }
-        if ((tc || guard == null) && config.encrypt() == Config.Encrypt.REQUIRE) {
+        if ((tc || guard == null)
+                && plan.peers().stream().anyMatch(one -> one.peer().requiresEncryption())) {
             to.problem(Code.ENCRYPT
                     .note("packets from the peers' subnets that arrive without a tunnel are not dropped")
                     .run("run", "onlink set guard=nftables"));

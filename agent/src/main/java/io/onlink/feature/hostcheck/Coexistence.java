@@ -2,11 +2,13 @@ package io.onlink.feature.hostcheck;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.guard.GuardBackend;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -71,15 +73,19 @@ public final class Coexistence {
     }
 
     private static Optional<String> cutOff(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
-        boolean required = config.encrypt() == Config.Encrypt.REQUIRE;
+        boolean required = config.encrypt() == Config.Encrypt.REQUIRE
+                || (!config.isSet(Setting.ENCRYPT)
+                        && isFirstStart(config, dump)
+                        && hasPublicAddress(config, dump, kernel));
         Optional<String> user = required || config.guard() != Config.PacketGuard.OFF
                 ? ipipUser(config, dump, kernel)
                 : Optional.empty();
         if (user.isEmpty() || isGuarded(config)) {
             return Optional.empty();
         }
-        String harm = user.get() + ", and " + (required ? "encrypt: require" : "the packet guard")
-                + " would drop its packets";
+        String harm =
+                user.get() + ", and " + (required ? "encrypt: " + config.text(Setting.ENCRYPT) : "the packet guard")
+                        + " would drop its packets";
         String beside = required
                 ? "--encrypt prefer --guard off"
                 : "--guard off --tunnel mesh0 and filter IP protocol 4 with your own firewall";
@@ -88,6 +94,10 @@ public final class Coexistence {
                         + ", its --overlay-cidr and this host's --subnet; see docs/takeover.md. To run beside"
                         + " that program, give "
                         + beside);
+    }
+
+    private static boolean hasPublicAddress(Config config, Dump dump, LinuxKernel kernel) throws KernelException {
+        return NodeIp.of(config, dump, kernel).filter(Ipv4::crossesInternet).isPresent();
     }
 
     /** Returns whether an earlier run's packet guard is installed. A new guard then cuts off no other program. */

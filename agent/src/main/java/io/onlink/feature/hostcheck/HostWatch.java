@@ -264,8 +264,9 @@ public final class HostWatch {
         }
         if (hops.isEmpty()) {
             links.add(underlay);
-            inUse.addAll(carriers.outers());
-            remotes.add(new Remote(ANY, ANY, device(settings.tunnel()), carriers.outers(), List.of()));
+            List<Outer> outers = carriers.outers(config.encryptsAllPairs(settings.nodeIp()));
+            inUse.addAll(outers);
+            remotes.add(new Remote(ANY, ANY, device(settings.tunnel()), outers, List.of()));
         }
         // The node IP may be on lo, and peers may be behind different links.
         Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;

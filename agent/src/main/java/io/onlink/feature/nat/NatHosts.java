@@ -7,6 +7,7 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.extension.Subsystem;
@@ -57,7 +58,7 @@ public final class NatHosts implements Subsystem {
             TestPackets.send(
                     self.nodeIp(),
                     to,
-                    Optional.of(tunnel).filter(any -> !self.features().contains(Feature.ENCRYPT_REQUIRED)));
+                    Optional.of(tunnel).filter(any -> PairMode.wish(self.features(), true) != PairMode.REQUIRE));
         } catch (KernelException e) {
             LOG.warn("cannot test the NAT of the new host at {}: {}", to, e.text());
         }

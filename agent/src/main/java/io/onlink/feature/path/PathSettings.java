@@ -16,23 +16,31 @@ import io.onlink.feature.path.fallback.RelayPolicy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * What {@link Paths} has to know about this node.
  *
  * @param self its features include those of its carriers, and {@code AVOIDS_FRAGMENTS} if its routes get the measured MTU
  * @param probed the subnets with its tunnel addresses, one for each family; none if it does not probe
- * @param encrypt its setting
- * @param espFails whether it wants to encrypt, and its kernel or Java cannot do ESP
  */
-public record PathSettings(
-        Fallbacks.Self self, List<Prefix> probed, String tunnel, Config.Encrypt encrypt, boolean espFails) {
+public record PathSettings(Fallbacks.Self self, List<Prefix> probed, String tunnel, Ipsec ipsec) {
+    /**
+     * Tells what this node's kernel can do for encryption. Any thread may ask.
+     *
+     * @param fails whether ESP is known not to work
+     * @param hasPolicies whether the kernel obeys IPsec policies
+     */
+    public record Ipsec(BooleanSupplier fails, BooleanSupplier hasPolicies) {
+        public static final Ipsec WORKS = new Ipsec(() -> false, () -> true);
+    }
+
     public static PathSettings of(
             Config config,
             TunnelSettings links,
             Carriers carriers,
             WireGuardKeyPair keys,
-            boolean espFails,
+            Ipsec ipsec,
             Stored<String> reached) {
         Set<Feature> features = new HashSet<>(carriers.features());
         features.addAll(features(config, links.subnets()));
@@ -43,8 +51,7 @@ public record PathSettings(
                 features,
                 config.carriers().wireGuard() == CarrierSettings.WireGuard.ALWAYS,
                 new RelayPolicy(config.carriers().relay() == CarrierSettings.Relay.AUTO, reached));
-        return new PathSettings(
-                self, config.probe() ? links.firstSubnets() : List.of(), config.tunnel(), config.encrypt(), espFails);
+        return new PathSettings(self, config.probe() ? links.firstSubnets() : List.of(), config.tunnel(), ipsec);
     }
 
     /** What a node with these subnets advertises about probes and relays, besides the features of its carriers. */

@@ -1,10 +1,10 @@
 package io.onlink.feature.path;
 
-import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.plan.Fallback;
 import io.onlink.core.route.plan.PathFacts;
@@ -79,23 +79,31 @@ record PathTable(
     }
 
     @Override
+    public boolean refusesPlainText(Ipv4 nodeIp) {
+        return pair(nodeIp).kind() == PairStatus.Kind.ENCRYPTED;
+    }
+
+    @Override
+    public boolean hasPolicies() {
+        return settings.ipsec().hasPolicies().getAsBoolean();
+    }
+
+    @Override
     public boolean lacksKeys(Peer peer, Ipv4 endpoint) {
-        boolean required =
-                settings.encrypt() == Config.Encrypt.REQUIRE || peer.features().contains(Feature.ENCRYPT_REQUIRED);
-        return required && pair(endpoint).kind() != PairStatus.Kind.ENCRYPTED;
+        return peer.requiresEncryption() && pair(endpoint).kind() != PairStatus.Kind.ENCRYPTED;
     }
 
     @Override
     public boolean lacksEsp(Peer peer) {
-        return settings.espFails()
-                || pair(peer.nodeIp()).kind() == PairStatus.Kind.BLOCKED
-                || awaitsEspOnWireGuard(peer);
+        return peer.mode() != PairMode.PLAIN
+                && (settings.ipsec().fails().getAsBoolean()
+                        || pair(peer.nodeIp()).kind() == PairStatus.Kind.BLOCKED
+                        || awaitsEspOnWireGuard(peer));
     }
 
     /** A pair on WireGuard stays there until it sends ESP, so that a restart sends no plain text. */
     private boolean awaitsEspOnWireGuard(Peer peer) {
-        return settings.encrypt() != Config.Encrypt.OFF
-                && peer.features().contains(Feature.ENCRYPT)
+        return peer.features().contains(Feature.ENCRYPT)
                 && !encrypted(peer.nodeIp())
                 && peers.named(peer.name())
                         .filter(entry -> entry.hops().stream()

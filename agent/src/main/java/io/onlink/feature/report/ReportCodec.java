@@ -51,7 +51,7 @@ public final class ReportCodec {
                                 case BRIDGE -> "none";
                                 case HTTP -> "local";
                                 case WIREGUARD -> "never";
-                                case RELAY -> "off";
+                                case RELAY, ENCRYPT -> "off";
                                 case MIN_PREFIX_LENGTH -> "48,8";
                                 default -> setting.defaultText();
                             }))

@@ -2,7 +2,7 @@ package io.onlink.feature.report;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.LiveConfig;
 import io.onlink.base.config.Setting;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Notes that the settings file has other values than the running agent. */
-public record SettingsReport(Config config) implements Subsystem {
+public record SettingsReport(LiveConfig settings) implements Subsystem {
     @Override
     public void describe(NodeStatus.Builder to) {
+        Config config = settings.get();
         String file = config.text(Setting.CONFIG);
         if (!to.isThorough() || config.kubernetes() || !Files.isRegularFile(Path.of(file))) {
             return;
@@ -28,11 +29,7 @@ public record SettingsReport(Config config) implements Subsystem {
             return;
         }
         try {
-            Config now = new ConfigReader()
-                    .read(
-                            List.of(Setting.CONFIG.flag() + "=" + file),
-                            Config.Effective.variables(
-                                    config.effective().stream().filter(Config.Effective::overridesFile)));
+            Config now = settings.reread();
             List<Setting> edited = config.differences(now);
             if (!edited.isEmpty()) {
                 to.problem(Code.SETTINGS_EDITED

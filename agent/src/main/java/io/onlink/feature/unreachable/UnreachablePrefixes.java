@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  *   <li>With the setting {@code overlay-unreachable}, the mesh's whole address range (the overlay) gets such a route.
  *   <li>Each LAN that this host has routed through a peer gets such a route.
  *   <li>So do the subnets of all peers that this host routes to or has routed to. The route is added while the tunnel
- *       still works, because the tunnel may go down while no agent runs. Without {@code encrypt: require}, the
+ *       still works, because the tunnel may go down while no agent runs. Unless encryption is required, the
  *       overlay's route stands for the subnets that it covers.
  * </ul>
  *
@@ -61,7 +61,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     private final Config config;
     private final TunnelSettings links;
-    private final boolean required;
+
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
     private final HostRegister register;
@@ -79,6 +79,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
      * "unreachable" until the agent restarts, because such a route would keep that host from reconnecting.
      */
     private final Set<Prefix> withNodes = new HashSet<>();
+
+    /** Whether the settings or a pair have required encryption during this run. */
+    private boolean required;
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
@@ -145,6 +148,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     @Override
     public Set<Prefix> desired(Dump dump, PeerView view) {
         List<Peer> peers = view.peers();
+        required = required || peers.stream().anyMatch(Peer::requiresEncryption);
         NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
         peers.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
         underlay.put(links.nodeIp(), NODE_IP);
@@ -164,8 +168,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         Set<Prefix> overlay = overlay(underlay);
         if (!required) {
             subnets.removeIf(subnet -> subnet.isWithin(overlay));
-            lostLans.update(known.lost().filter(dst -> !isInOverlay(dst)), peers, dump);
         }
+        lostLans.update(required ? Stream.empty() : known.lost().filter(dst -> !isInOverlay(dst)), peers, dump);
         file.keep(subnets);
         Set<Prefix> desired = new HashSet<>(subnets);
         desired.addAll(overlay);

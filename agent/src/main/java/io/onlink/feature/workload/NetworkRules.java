@@ -179,7 +179,7 @@ public final class NetworkRules implements AutoCloseable {
             forwardRemoved = true;
             return;
         }
-        List<String> now = config.encrypt() == Config.Encrypt.REQUIRE ? List.of() : directLinks(all);
+        List<String> now = directLinks(all);
         if (forward == null || !now.equals(direct)) {
             closeForward();
             forward = new ForwardRules(ownLinks(config), now, Family.IPV4.among(config.overlay()))

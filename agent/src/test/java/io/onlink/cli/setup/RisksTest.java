@@ -73,27 +73,32 @@ class RisksTest {
                         GrantToken.NONE,
                         true,
                         Reservations.NONE),
-                new Capabilities(word.equals("strict") ? Set.of(Feature.ENCRYPT_REQUIRED) : Set.of(), Attachment.NONE));
+                new Capabilities(
+                        word.equals("old")
+                                ? Set.of()
+                                : Set.of(
+                                        Feature.KEY_EXCHANGE,
+                                        word.equals("strict") ? Feature.ENCRYPT_REQUIRED : Feature.ENCRYPT),
+                        Attachment.NONE));
         boolean alone = word.equals("alone");
         return new Risks.Mesh(
                 List.of(Prefix.parse("10.42.1.0/24")),
                 alone ? List.of() : List.of(b),
                 word.equals("off") ? List.of(new NodeName("c")) : List.of(),
                 alone ? Set.of() : Set.of(word),
-                () -> word.equals("esp") ? Optional.empty() : Optional.of("b is plain"));
+                !word.equals("stopped"));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             encrypt=off      | encrypt=prefer                      | off       |
-            encrypt=off      | encrypt=require                     | ipip      | all hosts: onlink set encrypt=prefer
+            encrypt=auto     | encrypt=require                     | ipip      |
             encrypt=off      | encrypt=require                     | alone     |
             encrypt=off      | encrypt=require                     | strict    |
-            encrypt=prefer   | encrypt=require                     | ipip      | b is plain
-            encrypt=prefer   | encrypt=require                     | esp       |
-            encrypt=require  | encrypt=off                         | strict    | would cut off b
-            encrypt=prefer   | encrypt=off                         | off       | hosts that are off: c
-            encrypt=prefer   | encrypt=off                         | esp       |
+            encrypt=auto     | encrypt=require                     | old       | would cut off b; upgrade
+            encrypt=auto     | encrypt=require                     | stopped   | only a running agent
+            encrypt=prefer   | encrypt=require                     | off       | hosts that are off: c
+            encrypt=require  | encrypt=off                         | strict    |
             subnet=auto      | overlay-cidr=10.42.0.0/16,fd42::/48 | off       |
             subnet=auto      | overlay-cidr=10.42.0.0/17           | ipip      | networks of b
             subnet=auto      | overlay-cidr=fd42::/48              | alone     | would lose 10.42.1.0/24
@@ -139,7 +144,7 @@ class RisksTest {
         Advertisement home = KeyedClaim.of("b 192.168.1.10 10.42.2.0/24", NodeKeyPair.generate(new SplittableRandom(1)))
                 .atHome("home", "198.19.0.2")
                 .signed();
-        return new Risks.Mesh(List.of(), List.of(home), List.of(), Set.of("wireguard"), Optional::empty);
+        return new Risks.Mesh(List.of(), List.of(home), List.of(), Set.of("wireguard"), true);
     }
 
     @Test
@@ -204,19 +209,13 @@ class RisksTest {
 
     @Test
     void firstStepsDoNotComeFromTheWordsOfAMessage() throws ConfigException {
-        Risks.Mesh mesh = new Risks.Mesh(
-                List.of(),
-                mesh("ipip").peers(),
-                List.of(),
-                Set.of(),
-                () -> Optional.of("b is plain; first run on all hosts: onlink reset --yes"));
-        List<Risk> told =
-                new Risks(config("encrypt=prefer"), config("encrypt=require"), Optional.empty()).present(mesh);
-        List<Risk> known = new Risks(config("encrypt=off"), config("encrypt=require"), Optional.empty()).certain(mesh);
+        List<Risk> told = List.of(Risk.Kind.ENCRYPTION.of("b is plain; first run on all hosts: onlink reset --yes"));
+        String gre = "links=per-peer mode=gre key=";
+        List<Risk> known = new Risks(config(gre + 1), config(gre + 2), Optional.empty()).certain(mesh("gre"));
 
         assertThat(told).extracting(Risk::kind).containsExactly(Risk.Kind.ENCRYPTION);
         assertThat(Risk.firstSteps(told)).isEmpty();
-        assertThat(Risk.firstSteps(known)).containsExactly(List.of("set", "encrypt=prefer"));
+        assertThat(Risk.firstSteps(known)).containsExactly(List.of("unset", "key"));
         assertThat(Risk.firstSteps(List.of(known.get(0), told.get(0)))).isEmpty();
     }
 

@@ -59,6 +59,11 @@ public final class LoopSettings {
     public static AgentContext.Additions additions(
             Supplier<PathFacts> paths, ProbeResults probes, Newcomers newcomers) {
         return new AgentContext.Additions(
-                paths, probes, UnaryOperator.identity(), newcomers, "choose another --subnet");
+                paths,
+                probes,
+                UnaryOperator.identity(),
+                UnaryOperator.identity(),
+                newcomers,
+                "choose another --subnet");
     }
 }

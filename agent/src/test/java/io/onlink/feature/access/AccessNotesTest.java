@@ -13,7 +13,9 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Peers;
 import io.onlink.core.status.Problem;
 import java.util.List;
 import java.util.Set;
@@ -79,12 +81,15 @@ class AccessNotesTest {
     @Test
     void oneNoteSaysWhatAHostileMemberCanDo() throws ConfigException {
         String grants = " authority=/a grant=/g";
-        assertThat(AccessControl.weakness(config("encrypt=require" + grants))).isEmpty();
-        assertThat(AccessControl.weakness(config("encrypt=prefer" + grants)))
+        Peer plain = new Peer(new NodeName("b"), Ipv4.parse("192.0.2.2"), List.of());
+        Peer strict = Peers.with(plain, PairMode.REQUIRE);
+        assertThat(AccessControl.weakness(config("encrypt=auto" + grants), List.of(strict)))
+                .isEmpty();
+        assertThat(AccessControl.weakness(config("encrypt=auto" + grants), List.of(strict, plain)))
                 .asString()
                 .contains("require")
                 .doesNotContain("grants");
-        assertThat(AccessControl.weakness(config("encrypt=require")))
+        assertThat(AccessControl.weakness(config("encrypt=require"), List.of(strict)))
                 .asString()
                 .contains("grants")
                 .doesNotContain("require");

@@ -41,10 +41,9 @@ public class EncryptionMessagesTest implements EspReconciler.Network {
             0,
             true,
             new EspMessage.Side(1, new EphemeralKey(random).publicKey(), 0, 0, true, false, false, false, false));
-    private final EspSettings settings =
-            new EspSettings(Ipv4.parse("192.0.2.1"), true, PREFER, 1, List.of(), List.of());
-    private final EspProtection protection =
-            new EspProtection(new EspReconciler(settings, new FakeEspKernel(), this, random), () -> 0, result -> {});
+    private final EspSettings settings = new EspSettings(Ipv4.parse("192.0.2.1"), PREFER, 1, List.of(), List.of());
+    private final EspProtection protection = new EspProtection(
+            new EspReconciler(settings, new FakeEspKernel(), this, random), () -> settings, () -> 0, result -> {});
     private boolean woken;
 
     @BeforeEach

@@ -85,7 +85,7 @@ class PeerMetricsTest {
     void encryptionIsShownByPeerAndInTotal() {
         Source pairs = to -> {
             Encryption.measure(new NodeName("b"), new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, true), to);
-            Encryption.measure(new NodeName("c"), PairStatus.OFF_HERE, to);
+            Encryption.measure(new NodeName("c"), PairStatus.NOT_ASKED, to);
         };
         assertThat(Scrapes.lines(pairs, "b", "c"))
                 .contains(

@@ -13,6 +13,7 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
@@ -186,7 +187,9 @@ class HostWatchTest {
                 Set.of(),
                 0,
                 List.of(),
-                new SharedNat(behindNat, Optional.empty(), false, false));
+                new SharedNat(behindNat, Optional.empty(), false, false),
+                false,
+                PairMode.PLAIN);
         onAHost(() -> {
             run("ip address add 172.16.166.11/24 dev far");
             run("ip route add 172.16.165.244 dev far src 172.16.166.11");

@@ -3,7 +3,6 @@ package io.onlink.feature.path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.onlink.base.config.Config;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.ProbeMac;
 import io.onlink.base.inet.Family;
@@ -41,7 +40,7 @@ class PathThreadTest {
             "^trouble cannot probe through the tunnel: .*\nh2 .*: not measured: cannot probe through the tunnel";
 
     private static PathThread start(PathIo agent, Target... peers) throws KernelException {
-        PathThread probing = new PathThread(QuietAgent.settings(Namespace.TUNNEL, Config.Encrypt.OFF), agent);
+        PathThread probing = new PathThread(QuietAgent.settings(Namespace.TUNNEL), agent);
         probing.tell((paths, now) -> paths.of(Family.IPV4).peers(List.of(peers), 1480, now));
         probing.start(Keyring.INSECURE);
         return probing;

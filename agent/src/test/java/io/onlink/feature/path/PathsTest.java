@@ -14,6 +14,7 @@ import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Peers;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.route.Hops;
@@ -50,18 +51,19 @@ import org.junit.jupiter.api.Test;
 /** The facts of host a about its peer b. The test plays the loop, the key exchange and the peer. */
 class PathsTest implements ProbeIo {
     private static final Ipv4 SELF = Ipv4.parse("192.0.2.1");
-    private static final Peer B = new Peer(
-            new NodeName("b"),
-            Ipv4.parse("192.0.2.2"),
-            List.of(Prefix.parse("10.42.2.0/24")),
-            0,
-            Set.of(Feature.ENCRYPT, Feature.WIREGUARD));
+    private static final Peer B = Peers.seenWith(
+            Config.Encrypt.PREFER,
+            new Peer(
+                    new NodeName("b"),
+                    Ipv4.parse("192.0.2.2"),
+                    List.of(Prefix.parse("10.42.2.0/24")),
+                    0,
+                    Set.of(Feature.ENCRYPT, Feature.WIREGUARD)));
 
     private static final Advertisement RUN = Claims.one("b 192.0.2.2 10.42.2.0/24");
 
     private final QuietAgent agent = new QuietAgent();
-    private final Paths paths =
-            new Paths(QuietAgent.settings("tunl0", Config.Encrypt.PREFER), this, agent, new Random(1), 0);
+    private final Paths paths = new Paths(QuietAgent.settings("tunl0"), this, agent, new Random(1), 0);
 
     private final List<Packet> sent = new ArrayList<>();
 
@@ -163,8 +165,8 @@ class PathsTest implements ProbeIo {
 
     @Test
     void probesHaveNoSeriesBeforeTheirStart() throws Exception {
-        try (PathSubsystem idle = new PathSubsystem(
-                QuietAgent.settings("tunl0", Config.Encrypt.OFF), null, null, null, null, null, Statuses.history())) {
+        try (PathSubsystem idle =
+                new PathSubsystem(QuietAgent.settings("tunl0"), null, null, null, null, null, Statuses.history())) {
             assertThat(Scrapes.lines(idle)).noneMatch(line -> line.startsWith("onlink_probe_up"));
         }
     }

@@ -1,6 +1,5 @@
 package io.onlink.feature.path;
 
-import io.onlink.base.config.Config;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
@@ -24,7 +23,7 @@ class QuietAgent implements PathIo, Membership {
     int passes;
     int unanswered;
 
-    static PathSettings settings(String tunnel, Config.Encrypt encrypt) {
+    static PathSettings settings(String tunnel) {
         Prefix subnet = Prefix.parse("10.42.1.0/24");
         return new PathSettings(
                 new Fallbacks.Self(
@@ -36,8 +35,7 @@ class QuietAgent implements PathIo, Membership {
                         RelayPolicy.always()),
                 List.of(subnet),
                 tunnel,
-                encrypt,
-                false);
+                PathSettings.Ipsec.WORKS);
     }
 
     @Override

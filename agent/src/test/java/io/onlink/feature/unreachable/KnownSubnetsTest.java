@@ -6,6 +6,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.Lan;
@@ -30,7 +31,9 @@ class KnownSubnetsTest {
                 Set.of(),
                 0,
                 Stream.of(routes).map(Prefix::parse).toList(),
-                SharedNat.NONE);
+                SharedNat.NONE,
+                false,
+                PairMode.PLAIN);
     }
 
     private List<String> update(Peer... peers) {

@@ -3,6 +3,7 @@ package io.onlink.core.mesh.claim;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.HostAddress;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.Reservations;
@@ -13,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Keeps this node's own advertisement up to date.
@@ -170,6 +172,17 @@ public final class LocalClaim {
     public boolean attach(Attachment attachment) {
         boolean changed = !attachment.equals(now.attachment());
         now = changed ? now.attached(attachment) : now;
+        return changed;
+    }
+
+    /**
+     * Replaces the features in this host's advertisement.
+     *
+     * @return whether the advertisement has changed and needs to be sent
+     */
+    public boolean feature(Set<Feature> features) {
+        boolean changed = !features.equals(now.features());
+        now = changed ? now.featuring(features) : now;
         return changed;
     }
 

@@ -49,18 +49,20 @@ final class CarrierChoice {
                 .filter(Route::intact)
                 .forEach(route -> routes.putIfAbsent(route.dst().tunnelAddress(), route));
         return plan.peers().stream()
-                .filter(one -> !one.ways().isEmpty())
-                .map(one -> hop(one, links, routes, tunnelMtu))
+                .flatMap(one -> hop(one, links, routes, tunnelMtu).stream())
                 .toList();
     }
 
-    private Hop hop(Candidates one, Map<String, Link> links, Map<Ip, Route> routes, int tunnelMtu) {
+    private Optional<Hop> hop(Candidates one, Map<String, Link> links, Map<Ip, Route> routes, int tunnelMtu) {
         Peer peer = one.peer();
         Family family = peer.subnets().get(0).family();
         Optional<Route> installed = firstRoute(one, routes);
         List<Way> ready = ready(one.ways(), links);
+        if (ready.isEmpty()) {
+            return Optional.empty();
+        }
         List<Way> ways = peer.nat().separates() ? throughNat(ready, installed) : ready;
-        List<Way> allowed = peer.nat().beside() && !carriers.required()
+        List<Way> allowed = peer.nat().beside() && !peer.requiresEncryption()
                 ? proof.allowed(peer, ways, other -> trial(peer, family, other).passes())
                 : ways;
         Way way = allowed.size() == 1
@@ -83,7 +85,7 @@ final class CarrierChoice {
                         .map(route -> inheritedMtu(route, way, ways, links, tunnelMtu))
                         .orElse(0));
         int mtu = measured == 0 ? max : Math.min(max, Math.max(family.minMtu(), measured));
-        return new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max);
+        return Optional.of(new Hop(peer.withMtu(mtu == linkMtu ? 0 : mtu), way, ways, encrypted, max));
     }
 
     /** IPv6 must also fit the peer's tunnel, because the peer could not forward a packet that arrives in fragments. */
@@ -101,7 +103,7 @@ final class CarrierChoice {
         if (peer.tunnelMtu() > 0 && peer.features().contains(Feature.MTU_OF_BRIDGE)) {
             return peer.tunnelMtu() - Attachment.GRE_HEADER;
         }
-        return settings.bridge().isEmpty() ? Integer.MAX_VALUE : carriers.smallestMtu(commonMtu, carriers.encrypts());
+        return settings.bridge().isEmpty() ? Integer.MAX_VALUE : carriers.smallestMtu(commonMtu, peer.wantsEsp());
     }
 
     /**
@@ -117,9 +119,9 @@ final class CarrierChoice {
                 .filter(way -> way.wireGuard().isPresent()
                         && (moved || !way.isRelayed() || way.relay().isPresent()))
                 .toList();
-        return passing.isEmpty()
-                ? ways.stream().filter(way -> way.wireGuard().isEmpty()).toList()
-                : passing;
+        List<Way> others =
+                ways.stream().filter(way -> way.wireGuard().isEmpty()).toList();
+        return !passing.isEmpty() ? passing : others.isEmpty() ? ways : others;
     }
 
     private static Optional<Route> firstRoute(Candidates to, Map<Ip, Route> routes) {

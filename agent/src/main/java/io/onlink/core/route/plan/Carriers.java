@@ -17,19 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The carriers that this node can use to reach its peers, and its settings for encryption.
+ * The carriers that this node can use to reach its peers.
  *
  * @param list the enabled carriers, best first. For each address family, one reaches every peer without a trial
  * @param header TTL, TOS and Don't Fragment of the IPIP tunnel's outer headers; empty to leave them as they are
- * @param encrypts whether this node encrypts its traffic to peers that also have encryption enabled
- * @param required whether encryption is required, so that nothing may leave unencrypted
  * @param idle disabled carriers. An earlier run may have left their links and ports, which the packet guard must cover
  */
-public record Carriers(
-        List<Carrier> list, Optional<OuterHeader> header, boolean encrypts, boolean required, List<Carrier> idle) {
-    /** Plain IPIP through the tunnel, without any other carrier or encryption. */
-    public static final Carriers PLAIN =
-            new Carriers(List.of(new SharedIpip()), Optional.empty(), false, false, List.of());
+public record Carriers(List<Carrier> list, Optional<OuterHeader> header, List<Carrier> idle) {
+    /** Plain IPIP through the tunnel, without any other carrier. */
+    public static final Carriers PLAIN = new Carriers(List.of(new SharedIpip()), Optional.empty(), List.of());
 
     /** The most bytes by which encryption lowers the MTU of a path. WireGuard needs that many more than IPIP. */
     public static final int ENCRYPTION_ROOM = 40;
@@ -42,24 +38,31 @@ public record Carriers(
 
     /** Returns the ways that the enabled carriers offer to a peer for one address family, the best one first. */
     List<Way> ways(Peer peer, Family family, PathFacts facts, PeerLinks links) {
-        boolean esp = required || (encrypts && peer.features().contains(Feature.ENCRYPT));
+
         List<Way> ways = new ArrayList<>(1);
         for (Carrier carrier : list) {
             Way way = carrier.format().families().contains(family)
                     ? carrier.to(peer, facts, links).orElse(null)
                     : null;
-            if (way != null && (!required || way.takesEsp() || way.wireGuard().isPresent())) {
-                ways.add(esp ? way.withEsp() : way);
+            if (way != null && (!peer.requiresEncryption() || hidesPackets(way, facts))) {
+                ways.add(peer.wantsEsp() ? way.withEsp() : way);
             }
         }
         if (peer.nat().separates()) {
-            ways.removeIf(way -> way.wireGuard().isEmpty() && way.carrier().needsTrial());
+            ways.removeIf(
+                    way -> way.carrier().wireGuard().isEmpty() && way.carrier().needsTrial());
         }
         return ways;
     }
 
+    /** Returns whether no packet can leave unencrypted by this way. Outside WireGuard, IPsec policies ensure that. */
+    private static boolean hidesPackets(Way way, PathFacts facts) {
+        return way.wireGuard().isPresent()
+                || (facts.hasPolicies() ? way.takesEsp() : way.carrier().isDeadEnd());
+    }
+
     /** Returns the protocols and ports that a firewall must allow: those of the best IPv4 carrier, and ESP if used. */
-    public List<Outer> outers() {
+    public List<Outer> outers(boolean encrypts) {
         Stream<Outer> best = list.stream()
                 .filter(carrier ->
                         !carrier.isFallback() && carrier.format().families().contains(Family.IPV4))
@@ -83,7 +86,9 @@ public record Carriers(
         if (!rules.isEmpty()) {
             rules.add(wholeProbes(plan));
         }
-        if (required) {
+        // The carrier for direct routes adds this rule itself, with the peers that are exempt.
+        if (rules.stream().noneMatch(GuardRule.WithoutTunnel.class::isInstance)
+                && plan.peers().stream().anyMatch(to -> to.peer().requiresEncryption())) {
             rules.add(new GuardRule.WithoutTunnel(Set.of()));
         }
         return rules;

@@ -58,20 +58,18 @@ public final class DevicePlan {
      */
     public record PeerUse(Set<String> all, Set<String> withoutAgent) {
         /**
-         * Finds the links that lead to these peers. If encryption is required, links of the kind {@code sit} do not
+         * Finds the links that lead to these peers. If a pair requires encryption, links of the kind {@code sit} do not
          * count, because they ignore IPsec policies.
          */
-        public static PeerUse of(Dump dump, List<Peer> peers, PathFacts facts, Carriers carriers) {
-            Map<Ipv4, List<String>> links = dump.devices().stream()
-                    .filter(device -> !(carriers.required() && device.kind().equals("sit")))
-                    .collect(Collectors.groupingBy(
-                            Device::remote, Collectors.mapping(Device::name, Collectors.toList())));
+        public static PeerUse of(Dump dump, List<Peer> peers, PathFacts facts) {
+            Map<Ipv4, List<Device>> links = dump.devices().stream().collect(Collectors.groupingBy(Device::remote));
             PeerUse use = new PeerUse(new HashSet<>(), new HashSet<>());
             for (Peer peer : peers) {
-                List<String> names = links.get(peer.nodeIp());
-                if (names != null) {
-                    use.all.addAll(names);
-                    use.withoutAgent.addAll(facts.missesAgent(peer.name()) ? names : List.of());
+                for (Device link : links.getOrDefault(peer.nodeIp(), List.of())) {
+                    if (!(peer.requiresEncryption() && link.kind().equals("sit"))) {
+                        use.all.add(link.name());
+                        use.withoutAgent.addAll(facts.missesAgent(peer.name()) ? List.of(link.name()) : List.of());
+                    }
                 }
             }
             return use;

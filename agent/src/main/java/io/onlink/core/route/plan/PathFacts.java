@@ -36,6 +36,16 @@ public interface PathFacts extends ProbeResults {
         return false;
     }
 
+    /** Returns whether both ends encrypt by ESP, so that this node IP sends no unencrypted packets any more. */
+    default boolean refusesPlainText(Ipv4 nodeIp) {
+        return false;
+    }
+
+    /** Returns whether this kernel obeys IPsec policies. Without them, nothing keeps plain text off the tunnel. */
+    default boolean hasPolicies() {
+        return true;
+    }
+
     /** Returns whether encryption with the peer is required, but IPsec has no keys for its address {@code endpoint}. */
     default boolean lacksKeys(Peer peer, Ipv4 endpoint) {
         return false;

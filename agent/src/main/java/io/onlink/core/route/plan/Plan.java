@@ -44,8 +44,13 @@ public record Plan(
      *
      * @param peer the peer with only its subnets of that address family
      * @param ways the best way first; none if this node has no subnet of that family
+     * @param sendsPlainText whether unencrypted packets of the peer must be accepted
      */
-    public record Candidates(Peer peer, List<Way> ways) {
+    public record Candidates(Peer peer, List<Way> ways, boolean sendsPlainText) {
+        public Candidates(Peer peer, List<Way> ways) {
+            this(peer, ways, !peer.requiresEncryption());
+        }
+
         /** Returns the underlay addresses from which the peer may send: those of all ways, or else its node IP. */
         public List<Ipv4> endpoints() {
             return switch (ways.size()) {
@@ -84,6 +89,10 @@ public record Plan(
                 List<Prefix> subnets = family.among(peer.subnets());
                 if (!subnets.isEmpty()) {
                     List<Way> ways = carried ? carriers.ways(peer, family, facts, links) : List.of();
+                    if (carried && ways.isEmpty()) {
+                        // Nothing can hide this pair's packets, so the peer gets no route, and the guard refuses it.
+                        continue;
+                    }
                     if (!absent.isEmpty() && absent.contains(peer)) {
                         // An absent host gets no direct way: any router at its node IP would answer. The liveness probe
                         // is an absent neighbour's trial, so no dead end is needed.
@@ -95,7 +104,8 @@ public record Plan(
                     Peer ofFamily = peer.withSubnets(subnets);
                     ways = proof.needed(ofFamily, ways);
                     ways.forEach(way -> way.device().ifPresent(device -> devices.put(device, way.carrier())));
-                    peers.add(new Candidates(ofFamily, ways));
+                    peers.add(new Candidates(
+                            ofFamily, ways, !peer.requiresEncryption() && !facts.refusesPlainText(peer.nodeIp())));
                 }
             }
         }

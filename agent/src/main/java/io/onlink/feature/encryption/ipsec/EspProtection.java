@@ -5,9 +5,11 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.PathFacts;
+import io.onlink.core.route.plan.PeerEntry;
 import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.ProbeResults;
@@ -22,12 +24,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives every endpoint of the plan its IPsec policies and keys. The loop tells it the plan, gossip brings the messages,
+ * Gives the endpoints of the plan their IPsec policies and keys, and leaves out plain pairs that never had any.
+ * The loop tells it the plan, gossip brings the messages,
  * and a thread of its own calls {@link #pass}. Any thread, except where a method names one.
  */
 public final class EspProtection implements Protection {
@@ -35,7 +40,7 @@ public final class EspProtection implements Protection {
     private static final long PATHS_VALID = TimeUnit.SECONDS.toNanos(2);
 
     private final EspReconciler reconciler;
-    private final boolean required;
+    private final Supplier<EspSettings> settings;
     private final LongSupplier clock;
     private final Listener listener;
     private final Map<Ipv4, EspReconciler.Received> inbox = new ConcurrentHashMap<>();
@@ -51,6 +56,9 @@ public final class EspProtection implements Protection {
     private volatile Observed observed = new Observed(PeerIndex.NONE, Set.of(), PathFacts.NONE, true);
     private volatile Map<Ipv4, EspPeer> lastPeers = Map.of();
 
+    /** The addresses for which the reconciler has a pair. They may have keys, whatever their mode is. */
+    private volatile Set<Ipv4> involved = Set.of();
+
     /** Endpoints that nothing unencrypted can be sent to. Belongs to the loop's thread. */
     private Set<Ipv4> secured = Set.of();
 
@@ -62,38 +70,26 @@ public final class EspProtection implements Protection {
     }
 
     /** Changes nothing yet. The clock is monotonic and counts nanoseconds. */
-    public EspProtection(EspReconciler reconciler, LongSupplier clock, Listener listener) {
+    public EspProtection(
+            EspReconciler reconciler, Supplier<EspSettings> settings, LongSupplier clock, Listener listener) {
         this.reconciler = reconciler;
-        this.required = reconciler.settings().required();
+        this.settings = settings;
         this.clock = clock;
         this.listener = listener;
     }
 
     /**
-     * Installs the policies of all pairs in which a node requires encryption. On the loop's thread.
+     * Installs the policies of all pairs that require encryption. On the loop's thread.
      *
-     * @throws KernelException if that fails, and this node requires it
+     * @throws KernelException if that fails
      */
     @Override
     public void widen(Plan next) throws KernelException {
         plan = next;
         news.set(true);
-        Set<Ipv4> endpoints = required
-                ? next.endpoints()
-                : next.peers().stream()
-                        .filter(EspProtection::requires)
-                        .flatMap(to -> to.endpoints().stream())
-                        .collect(Collectors.toSet());
+        Set<Ipv4> endpoints = required(next);
         if (!secured.containsAll(endpoints)) {
-            try {
-                secure(endpoints);
-            } catch (KernelException e) {
-                // With prefer, the routes to all other peers must not wait. The thread repeats the pass, and reports
-                // its failure.
-                if (required) {
-                    throw e;
-                }
-            }
+            secure(endpoints);
         }
         secured = endpoints;
     }
@@ -108,8 +104,14 @@ public final class EspProtection implements Protection {
         }
     }
 
-    private static boolean requires(Plan.Candidates to) {
-        return to.peer().features().contains(Feature.ENCRYPT_REQUIRED);
+    private Set<Ipv4> required(Plan of) {
+        EspSettings own = settings.get();
+        Set<Ipv4> endpoints = of.endpoints();
+        endpoints.removeIf(address -> own.wish(address) != PairMode.REQUIRE);
+        of.peers().stream()
+                .filter(to -> to.peer().requiresEncryption())
+                .forEach(to -> endpoints.addAll(to.endpoints()));
+        return endpoints;
     }
 
     @Override
@@ -136,7 +138,8 @@ public final class EspProtection implements Protection {
 
     /** Keeps the newest message of a peer for the next pass. Returns false if the sender is no peer. */
     public boolean receive(Ipv4 from, EspReconciler.Received received) {
-        if (!lastPeers.containsKey(from)) {
+        boolean isNew = !lastPeers.containsKey(from);
+        if (isNew && plan.peers().stream().noneMatch(to -> to.peer().nodeIp().equals(from))) {
             return false;
         }
         inbox.merge(from, received, (old, now) -> now.newest(old));
@@ -165,30 +168,43 @@ public final class EspProtection implements Protection {
     public synchronized EspReconciler.Result pass() throws KernelException {
         Map<Ipv4, EspReconciler.Received> messages = Map.copyOf(inbox);
         messages.forEach(inbox::remove);
+        reconciler.configure(settings.get());
         if (rekey.getAndSet(false)) {
             reconciler.rekey();
         }
         if (changedByOthers.getAndSet(false)) {
             reconciler.changedByOthers();
         }
-        if (news.getAndSet(false) || clock.getAsLong() - peersAt >= PATHS_VALID) {
-            Map<Ipv4, EspPeer> peers = peers();
+        boolean newSender = !lastPeers.keySet().containsAll(messages.keySet());
+        if (news.getAndSet(false) || newSender || clock.getAsLong() - peersAt >= PATHS_VALID) {
+            Map<Ipv4, EspPeer> peers = peers(messages.keySet());
             lastPeers = peers.equals(lastPeers) ? lastPeers : peers;
             peersAt = clock.getAsLong();
         }
         reconciler.linger(observed.linger);
         EspReconciler.Result result = reconciler.reconcile(lastPeers, messages, clock.getAsLong());
+        involved = result.pairs().keySet();
         listener.passed(result);
         return result;
     }
 
     Map<Ipv4, EspPeer> peers() {
+        return peers(Set.of());
+    }
+
+    private Map<Ipv4, EspPeer> peers(Set<Ipv4> senders) {
         Plan planned = plan;
+        EspSettings own = settings.get();
+        Predicate<Ipv4> counts = address ->
+                own.wish(address) != PairMode.PLAIN || involved.contains(address) || senders.contains(address);
         Observed now = observed;
 
         Map<Ipv4, EspPeer> all = new HashMap<>();
-        planned.endpoints().forEach(endpoint -> all.put(endpoint, EspPeer.SILENT));
+        planned.endpoints().stream().filter(counts).forEach(endpoint -> all.put(endpoint, EspPeer.SILENT));
         for (Plan.Candidates to : planned.peers()) {
+            if (to.peer().mode() == PairMode.PLAIN && !counts.test(to.peer().nodeIp())) {
+                continue;
+            }
             NodeName name = to.peer().name();
             boolean down = Stream.of(Family.values()).anyMatch(family -> now.paths.inUse(name, family) == Trial.FAILS);
             // ESP does not pass shared NAT, so such a pair exchanges no keys.
@@ -196,7 +212,7 @@ public final class EspProtection implements Protection {
                     ? null
                     : now.index.agentOf(to.peer()).orElse(null);
             for (Ipv4 endpoint : to.endpoints()) {
-                all.put(endpoint, new EspPeer(agent, requires(to), down, now.onVti.contains(endpoint)));
+                all.put(endpoint, new EspPeer(agent, to.peer().mode(), down, now.onVti.contains(endpoint)));
             }
         }
         return all;
@@ -206,8 +222,9 @@ public final class EspProtection implements Protection {
     public Optional<Advertisement> agentAt(Ipv4 address, long boot) {
         Map<Ipv4, EspPeer> peers = lastPeers;
         // The address is the node IP, unless the peer has the setting bind.
-        return Stream.concat(Stream.ofNullable(peers.get(address)), peers.values().stream())
-                .flatMap(peer -> Stream.ofNullable(peer.agent()))
+        Stream<Advertisement> encrypting = Stream.concat(Stream.ofNullable(peers.get(address)), peers.values().stream())
+                .flatMap(peer -> Stream.ofNullable(peer.agent()));
+        return Stream.concat(observed.index.ofRun(boot).flatMap(PeerEntry::agent).stream(), encrypting)
                 .filter(advert -> advert.boot() == boot && advert.gossipIp().equals(address))
                 .findFirst();
     }

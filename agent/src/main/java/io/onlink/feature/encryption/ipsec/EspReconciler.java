@@ -37,7 +37,7 @@ public final class EspReconciler {
     /** How long keys outlast the routes of a peer, so that it is still encrypted after a short outage. */
     private static final long LINGER = TimeUnit.MINUTES.toNanos(10);
 
-    private final EspSettings settings;
+    private EspSettings settings;
     private final EspKernel kernel;
     private final Network network;
     private final RandomGenerator random;
@@ -132,8 +132,10 @@ public final class EspReconciler {
         this.random = random;
     }
 
-    EspSettings settings() {
-        return settings;
+    /** Takes this node's present settings. After a change, the next pass checks all pairs. */
+    public void configure(EspSettings now) {
+        dumpAfter = now.equals(settings) ? dumpAfter : 0;
+        settings = now;
     }
 
     /** Makes the next pass start to replace all keys. */
@@ -195,7 +197,7 @@ public final class EspReconciler {
 
     private void dump(long now) throws KernelException {
         Map<Ipv4, Installed> installed = Installed.read(kernel, settings.self());
-        Policies strangers = new Policies(settings, Ipv4.ANY);
+        Policies strangers = new Policies(settings, Ipv4.ANY, false);
         strangers.enforce(settings.closed());
         installed.getOrDefault(Ipv4.ANY, Installed.NOTHING).change(kernel, strangers.list(), state -> false);
         installed.remove(Ipv4.ANY);
@@ -237,7 +239,7 @@ public final class EspReconciler {
         }
         Pair pair = entry.pair == null ? new Pair(settings, entry.address, there, random) : entry.pair;
         EspPeer peer = entry.peer == null ? EspPeer.SILENT : entry.peer;
-        pair.observe(peer, there, fromRun(peer.agent(), entry.message));
+        pair.observe(settings, peer, there, fromRun(peer.agent(), entry.message));
         entry.pair = pair;
         entry.message = null;
         if (messages < MAX_MESSAGES) {

@@ -3,6 +3,7 @@ package io.onlink.feature.encryption.ipsec;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PairStatus.Kind;
 import io.onlink.feature.encryption.ipsec.EspMessage.Side;
@@ -55,9 +56,10 @@ final class Pair {
     /** Limits the states that a peer can make this kernel hold. */
     private static final int MAX_STATES = 32;
 
-    private final EspSettings settings;
     private final Ipv4 address;
     private final RandomGenerator random;
+
+    private EspSettings settings;
 
     private EspPeer peer = EspPeer.SILENT;
     private Installed installed;
@@ -66,8 +68,8 @@ final class Pair {
     /** What the peer advertised when it was last heard; null before that. */
     private @Nullable Set<Feature> peerFeatures;
 
-    /** Whether the peer's claim has had {@code require} since it was last heard. A route can outlast its claim. */
-    private boolean claimRequires;
+    /** While the peer is silent, its claim may be outdated or missing, so the mode can only become stricter. */
+    private PairMode mode = PairMode.PLAIN;
 
     private long epoch;
     private long epochStart;
@@ -104,10 +106,12 @@ final class Pair {
                 enforcing |= policy.selector().mark() == 0
                         && receivingKeys().findAny().isPresent();
             } else if (policy.block()) {
-                // Until the peer is heard, assume that it was the reason.
-                peerFeatures = Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED);
-            } else if (!policy.isTest() && policy.template().src().equals(settings.self())) {
-                active = policy.template();
+                mode = PairMode.REQUIRE;
+            } else if (!policy.isTest()) {
+                boolean anySource =
+                        policy.selector().mark() == 0 && policy.selector().src().equals(Ipv4.ANY);
+                mode = mode.orStricter(anySource ? PairMode.REQUIRE : PairMode.PREFER);
+                active = policy.template().src().equals(settings.self()) ? policy.template() : active;
             }
         }
     }
@@ -117,14 +121,15 @@ final class Pair {
     }
 
     /** Takes the news for a pass. A message must be from the run that {@code now} names. */
-    void observe(EspPeer now, Installed inKernel, @Nullable EspMessage message) {
+    void observe(EspSettings own, EspPeer now, Installed inKernel, @Nullable EspMessage message) {
+        settings = own;
         peer = now;
         installed = inKernel;
         Advertisement agent = now.agent();
-        claimRequires = now.requires() || (claimRequires && agent == null);
+        mode = own.wish(address).orStricter(agent == null ? mode.orStricter(now.mode()) : now.mode());
+        peerFeatures = agent == null ? peerFeatures : agent.features();
         if (agent != null && agent.boot() != channel.boot) {
             channel = new EspChannel(agent.boot());
-            peerFeatures = agent.features();
         }
         if (message != null) {
             channel.receive(message);
@@ -266,13 +271,11 @@ final class Pair {
     }
 
     private List<EspPolicy> policies() {
-        Policies policies = new Policies(settings, address);
+        Policies policies = new Policies(settings, address, required());
         if (active != null) {
             policies.send(active);
         }
-        if ((willing() || settings.wanted())
-                && (eitherRequires() || claimRequires)
-                && (active == null || active.tunnel())) {
+        if (required() && (active == null || active.tunnel())) {
             policies.block();
         }
         if (enforces()) {
@@ -292,6 +295,12 @@ final class Pair {
     boolean send(EspReconciler.Network network, long sequence, Timers timers) {
         Advertisement agent = peer.agent();
         if (agent == null || !peerHas(Feature.KEY_EXCHANGE)) {
+            return false;
+        }
+        // A plain pair without keys stays silent, but it answers a peer that still has some.
+        if (mode == PairMode.PLAIN
+                && channel.theirs() == null
+                && installed.states().isEmpty()) {
             return false;
         }
         Optional<EspMessage> message = channel.next(side(), testing(), sequence, timers);
@@ -321,18 +330,17 @@ final class Pair {
         return active == null ? 0 : active.spi();
     }
 
-    /** With {@code encrypt: off}, an encrypted pair continues as long as stopping would end its traffic. */
     private boolean willing() {
-        return settings.features().contains(Feature.ENCRYPT) || (active != null && peerHas(Feature.ENCRYPT_REQUIRED));
+        return mode != PairMode.PLAIN && settings.features().contains(Feature.ENCRYPT);
     }
 
     private boolean stopping() {
         Side theirs = channel.theirs();
-        return !willing() || (theirs != null && !theirs.willing()) || (blocked && !eitherRequires());
+        return !willing() || (theirs != null && !theirs.willing()) || (blocked && !required());
     }
 
-    private boolean eitherRequires() {
-        return settings.required() || peerHas(Feature.ENCRYPT_REQUIRED);
+    private boolean required() {
+        return mode == PairMode.REQUIRE;
     }
 
     private boolean peerHas(Feature feature) {
@@ -340,7 +348,7 @@ final class Pair {
     }
 
     private boolean enforces() {
-        return enforcing || settings.required();
+        return enforcing || required();
     }
 
     private boolean usesVti() {
@@ -390,10 +398,7 @@ final class Pair {
             since = installed.usage(active).added();
         }
         String detail = switch (kind) {
-            case ENCRYPTED ->
-                settings.features().contains(Feature.ENCRYPT)
-                        ? ""
-                        : "encrypt is off here, but the peer does not accept unencrypted packets yet";
+            case ENCRYPTED -> mode == PairMode.PLAIN ? "the peer does not accept unencrypted packets yet" : "";
             case NEGOTIATING ->
                 peer.agent() == null
                         ? "waiting for its agent"
@@ -401,18 +406,23 @@ final class Pair {
                                 ? "waiting for its routes to move to the vti link"
                                 : PairStatus.EXCHANGING.detail();
             case BLOCKED ->
-                "ESP does not pass " + blockedPath() + (eitherRequires() ? ", so there is no traffic" : "")
+                "ESP does not pass " + blockedPath() + (required() ? ", so there is no traffic" : "")
                         + "; check that the firewalls on that path allow IP protocol 50";
-            case PEER_OFF -> "it has encrypt off, or its agent or kernel cannot encrypt";
-            case REFUSED ->
-                settings.required()
-                        ? "it has encrypt off, or its agent or kernel cannot encrypt, so there is no traffic;"
-                                + " set encrypt there"
-                        : PairStatus.REQUIRED_THERE.detail();
-            case OFF -> PairStatus.OFF_HERE.detail();
+            case PEER_OFF, EXPOSED -> cannotEncrypt("");
+            case REFUSED -> cannotEncrypt(", so there is no traffic");
+            case OFF -> PairStatus.NOT_ASKED.detail();
             case FAILED -> failure;
         };
         return new PairStatus(kind, detail, since, sendsEsp(), active != null || candidate != null);
+    }
+
+    /** Every agent of this version has one of the features that express a wish. */
+    private String cannotEncrypt(String consequence) {
+        boolean isOld = Stream.of(Feature.PLAIN_IN_PRIVATE, Feature.PREFERS_ENCRYPTION, Feature.ENCRYPT_REQUIRED)
+                .noneMatch(this::peerHas);
+        return isOld
+                ? "its agent does not offer ESP" + consequence + "; upgrade it"
+                : "its kernel has no ESP" + consequence + "; follow 'onlink status' there";
     }
 
     private Kind kind() {
@@ -423,11 +433,11 @@ final class Pair {
         if (active != null && exists(active) && sendsEsp() && enforces() && (theirs == null || theirs.committed())) {
             return Kind.ENCRYPTED;
         }
-        if (!willing()) {
-            return eitherRequires() ? Kind.REFUSED : Kind.OFF;
+        if (mode == PairMode.PLAIN) {
+            return Kind.OFF;
         }
         if (peerFeatures != null && !peerHas(Feature.ENCRYPT)) {
-            return eitherRequires() ? Kind.REFUSED : Kind.PEER_OFF;
+            return required() ? Kind.REFUSED : Kind.PEER_OFF;
         }
         return Kind.NEGOTIATING;
     }

@@ -16,9 +16,12 @@ final class Policies {
 
     private final EspSettings settings;
     private final Ipv4 peer;
+    private final boolean required;
     private final List<EspPolicy> all = new ArrayList<>();
 
-    Policies(EspSettings settings, Ipv4 peer) {
+    /** With {@code required}, the outgoing policies also cover a tunnel packet with another source than the node IP. */
+    Policies(EspSettings settings, Ipv4 peer, boolean required) {
+        this.required = required;
         this.settings = settings;
         this.peer = peer;
     }
@@ -40,7 +43,7 @@ final class Policies {
     private void carriersOut(EspState key, boolean block) {
         for (Outer outer : Outer.ALL) {
             // Only the tunnel has no fixed source. Its packets from another address find no state and are dropped.
-            Ipv4 source = settings.required() && outer.equals(Outer.IPIP) ? Ipv4.ANY : settings.self();
+            Ipv4 source = required && outer.equals(Outer.IPIP) ? Ipv4.ANY : settings.self();
             all.add(new EspPolicy(new Selector(true, source, peer, outer.protocol(), 0, outer.port(), 0), key, block));
         }
     }

@@ -6,6 +6,8 @@ import io.onlink.linux.netlink.LibC;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.regex.Pattern;
@@ -13,9 +15,9 @@ import java.util.regex.Pattern;
 /**
  * Switches the segmentation offload of tunnel links off, so that they split large packets before they encapsulate them.
  *
- * <p>With esp4_offload, the kernel splits them after encapsulation and corrupts them (seen on Linux 6.1 to 7.3). That code may be
- * built in without a trace in /sys, or be loaded just before any key change, so this does not depend on it. The requests are those
- * of {@code include/uapi/linux/ethtool.h}. Not thread-safe.
+ * <p>With esp4_offload, the kernel splits them after encapsulation and corrupts them (seen on Linux 6.1 to 7.3). Only
+ * states that are added while that code is present use it. The requests are those of {@code
+ * include/uapi/linux/ethtool.h}. Not thread-safe.
  */
 public final class Segmentation implements AutoCloseable {
     private static final long SIOCETHTOOL = 0x8946;
@@ -48,6 +50,16 @@ public final class Segmentation implements AutoCloseable {
             throw NetlinkSocket.exception("open a socket", socket);
         }
         return new Segmentation(socket);
+    }
+
+    /** Returns whether the kernel may have esp4_offload. Call it after a state is added, and before traffic uses it. */
+    public static boolean mayCorruptEsp() {
+        return mayCorruptEsp(Path.of("/sys/module"));
+    }
+
+    /** Built-in code leaves no trace in /sys. But esp4_offload needs esp4, so it is not built in if esp4 is a module. */
+    static boolean mayCorruptEsp(Path modules) {
+        return Files.exists(modules.resolve("esp4_offload")) || !Files.exists(modules.resolve("esp4/initstate"));
     }
 
     /** Switches the offload. Links that do not exist are skipped. */

@@ -39,8 +39,7 @@ public record Openings(
         List<Family> families) {
     public static Openings of(Config config) {
         List<Outer> outers = Stream.concat(
-                        Selection.kinds(config).flatMap(kind -> kind.format().outer().stream()),
-                        config.encrypt() == Config.Encrypt.OFF ? Stream.empty() : Stream.of(Outer.ESP))
+                        Selection.kinds(config).flatMap(kind -> kind.format().outer().stream()), Stream.of(Outer.ESP))
                 .distinct()
                 .toList();
         List<Integer> protocols = outers.stream()

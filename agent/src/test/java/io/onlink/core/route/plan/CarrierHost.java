@@ -10,7 +10,10 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Peers;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.Reconciler;
@@ -34,12 +37,15 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
     private final LinuxKernel kernel;
     private final String tunnel;
     private final Map<String, Trial> trials = new HashMap<>();
+    private Config.Encrypt encrypt;
     private Carriers carriers;
     private Reconciler reconciler;
 
     public Set<Feature> peerFeatures = EnumSet.of(Feature.DIRECT, Feature.UDP, Feature.GRE, Feature.SIT, Feature.VTI);
     public boolean blocked;
     public boolean encrypted;
+    public boolean hasPolicies = true;
+    public int peerMtu;
     public int seconds;
 
     /** Whether b has lost its routes for silence, and is still asked. */
@@ -72,6 +78,7 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
                 true);
         carriers = Selection.of(new LocalHost(config, links, true, Optional.empty(), kernel.neighbours()));
         reconciler = new Reconciler(kernel, links, Integer.MAX_VALUE, List.of()).with(carriers);
+        encrypt = config.encrypt();
         trials.clear();
         return this;
     }
@@ -91,12 +98,19 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
     }
 
     public ReconcileResult pass() throws KernelException {
-        Peer b = new Peer(
-                new NodeName("b"),
-                Ipv4.parse("172.16.165.244"),
-                List.of(Prefix.parse("10.42.2.0/24"), Prefix.parse("fd42:2::/64")),
-                0,
-                peerFeatures);
+        Peer b = Peers.seenWith(
+                encrypt,
+                new Peer(
+                        new NodeName("b"),
+                        Ipv4.parse("172.16.165.244"),
+                        List.of(Prefix.parse("10.42.2.0/24"), Prefix.parse("fd42:2::/64")),
+                        0,
+                        peerFeatures,
+                        peerMtu,
+                        List.of(),
+                        SharedNat.NONE,
+                        false,
+                        PairMode.PLAIN));
         return reconciler.reconcile(
                 dump -> absent
                         ? new PeerView(
@@ -122,6 +136,11 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
                 .findFirst()
                 .map(format -> trials.get(format.name()))
                 .orElse(Trial.UNKNOWN);
+    }
+
+    @Override
+    public boolean hasPolicies() {
+        return hasPolicies;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.onlink.base.key.WireGuardKey;
 import io.onlink.base.key.WireGuardKeyPair;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
@@ -376,7 +377,9 @@ class WireGuardCarriersTest implements PathFacts {
     }
 
     private void throughNat(String nodeIp, SharedNat nat) {
-        peers = List.of(B, new Peer(C.name(), Ipv4.parse(nodeIp), C.subnets(), 0, BOTH, 0, List.of(), nat));
+        peers = List.of(
+                B,
+                new Peer(C.name(), Ipv4.parse(nodeIp), C.subnets(), 0, BOTH, 0, List.of(), nat, false, PairMode.PLAIN));
     }
 
     @Test
@@ -467,7 +470,19 @@ class WireGuardCarriersTest implements PathFacts {
 
     @Test
     void neighbourThatMayNotAnswerTrialsKeepsTheTunnel() throws Exception {
-        peers = List.of(B, new Peer(C.name(), C.nodeIp(), C.subnets(), 0, Set.of(), 0, List.of(), SharedNat.BESIDE));
+        peers = List.of(
+                B,
+                new Peer(
+                        C.name(),
+                        C.nodeIp(),
+                        C.subnets(),
+                        0,
+                        Set.of(),
+                        0,
+                        List.of(),
+                        SharedNat.BESIDE,
+                        false,
+                        PairMode.PLAIN));
         assertThat(carrier()).isEqualTo("ipip");
     }
 

@@ -1,8 +1,9 @@
 package io.onlink.feature.encryption.ipsec;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -11,13 +12,14 @@ import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Peers;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.Hops;
 import io.onlink.core.route.plan.PathFacts;
 import io.onlink.core.route.plan.PeerIndex;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.Trial;
-import io.onlink.core.status.PairStatus;
+import io.onlink.feature.encryption.OwnEncryption;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Outer;
 import io.onlink.linux.model.Route;
@@ -36,17 +38,17 @@ class EspProtectionTest {
     private static final Ipv4 ELSEWHERE = Ipv4.parse("192.0.2.3");
     private static final PeerView VIEW = new PeerView(List.of(B), List.of());
 
-    private final EspProtection protection = new EspProtection(
-            new EspReconciler(
-                    new EspSettings(SELF, false, Set.of(), 1, List.of(), List.of()), null, null, new Random(1)),
-            () -> 0,
-            result -> {});
-
     private final FakeEspKernel kernel = new FakeEspKernel();
+    private final EspProtection protection = prefer(result -> {});
 
     private EspProtection prefer(EspProtection.Listener listener) {
-        EspSettings settings = new EspSettings(SELF, true, Set.of(Feature.ENCRYPT), 1, List.of(), List.of());
-        return new EspProtection(new EspReconciler(settings, kernel, null, new Random(1)), () -> 0, listener);
+        return with(Set.of(Feature.ENCRYPT), listener);
+    }
+
+    private EspProtection with(Set<Feature> own, EspProtection.Listener listener) {
+        EspSettings settings = new EspSettings(SELF, own, 1, List.of(), List.of());
+        return new EspProtection(
+                new EspReconciler(settings, kernel, null, new Random(1)), () -> settings, () -> 0, listener);
     }
 
     private boolean plainTextIsBlocked() {
@@ -55,7 +57,10 @@ class EspProtectionTest {
     }
 
     private static Plan planWith(Feature ofB) {
-        return Hops.plan(new PeerView(List.of(new Peer(B.name(), B.nodeIp(), B.subnets(), 0, Set.of(ofB))), List.of()));
+        return Hops.plan(new PeerView(
+                List.of(Peers.seenWith(
+                        Config.Encrypt.PREFER, new Peer(B.name(), B.nodeIp(), B.subnets(), 0, Set.of(ofB)))),
+                List.of()));
     }
 
     private static Advertisement run(long generation, Ipv4 nodeIp) {
@@ -111,21 +116,36 @@ class EspProtectionTest {
     }
 
     @Test
-    void failedPassStopsNoRouteWithPrefer() {
+    void failedPassStopsTheRouteOfARequiredPair() {
         EspProtection failing = prefer(result -> {
             throw new KernelException("cannot turn the offload off", "");
         });
 
-        assertThatNoException().isThrownBy(() -> failing.widen(planWith(Feature.ENCRYPT_REQUIRED)));
+        assertThatThrownBy(() -> failing.widen(planWith(Feature.ENCRYPT_REQUIRED)))
+                .isInstanceOf(KernelException.class);
     }
 
     @Test
-    void peerThatTurnsRequireOnIsNotRefused() throws KernelException {
-        EspProtection prefer = prefer(result -> {});
-        prefer.observe(null, new PeerIndex(List.of(), List.of(run(1, B.nodeIp()))), PathFacts.NONE, false);
-        prefer.widen(planWith(Feature.ENCRYPT_REQUIRED));
+    void adoptedRouteIsBlockedOnlyIfItsGatewayIsPublic() throws KernelException {
+        Ipv4 far = Ipv4.parse("198.51.100.3");
+        EspProtection auto = with(OwnEncryption.wish(Config.Encrypt.AUTO), result -> {});
 
-        assertThat(prefer.pass().pairs().get(B.nodeIp()).kind()).isEqualTo(PairStatus.Kind.PEER_OFF);
+        auto.widen(Hops.plan(VIEW).keeping(List.of(Route.plain(Prefix.parse("10.42.3.0/24"), far))));
+
+        assertThat(auto.peers()).containsOnlyKeys(far);
+        assertThat(plainTextIsBlocked()).isFalse();
+        assertThat(kernel.send(new EspPolicy.Selector(true, SELF, far, Outer.IPIP.protocol(), 0, 0, 0)))
+                .isEmpty();
+    }
+
+    @Test
+    void plainPairCostsNoPolicyAndNoMessage() throws KernelException {
+        EspProtection auto = with(OwnEncryption.wish(Config.Encrypt.AUTO), result -> {});
+        auto.widen(Hops.plan(VIEW));
+        auto.observe(null, new PeerIndex(List.of(), List.of(run(1, B.nodeIp()))), PathFacts.NONE, false);
+
+        assertThat(auto.pass().pairs()).isEmpty();
+        assertThat(kernel.policies).isEmpty();
     }
 
     @ParameterizedTest

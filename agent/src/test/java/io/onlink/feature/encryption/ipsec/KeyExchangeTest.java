@@ -150,13 +150,51 @@ class KeyExchangeTest {
     @Test
     void goingFromRequireToOffLosesNothing() {
         start(1, REQUIRE, REQUIRE);
-        a.start(OFF);
+        a.start(TwoNodes.AUTO);
         mesh.run(60);
-        assertThat(a.status().text()).contains("encrypted since", "encrypt is off here");
+        assertThat(a.status().kind()).isEqualTo(Kind.ENCRYPTED);
         assertThat(mesh.readable).isZero();
-        b.start(OFF);
+
+        b.start(TwoNodes.AUTO);
         mesh.run(60);
         assertThat(mesh.lost).isZero();
+        assertKernelsEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void oneRunningHostGoesToRequireAndBackWithoutLoss(long seed) {
+        start(seed, TwoNodes.AUTO, TwoNodes.AUTO);
+        mesh.messageFaults = 0.3;
+
+        a.change(TwoNodes.TRYING);
+        for (int tenths = 0; tenths < 600 && a.status().kind() != Kind.ENCRYPTED; tenths++) {
+            mesh.run(0.1);
+        }
+        a.change(TwoNodes.STRICT);
+        mesh.readable = 0;
+        mesh.run(30);
+        assertThat(mesh.readable).isZero();
+
+        a.change(TwoNodes.AUTO);
+        mesh.run(120);
+        assertThat(mesh.lost).isZero();
+        assertKernelsEmpty();
+    }
+
+    @Test
+    void plainPairAnswersAPeerThatStillHasKeys() {
+        start(1, TwoNodes.STRICT, TwoNodes.AUTO);
+        b.kill();
+        b.flush();
+        mesh.run(5);
+        a.change(TwoNodes.AUTO);
+
+        b.start(TwoNodes.AUTO);
+        mesh.settle();
+        mesh.run(10);
+
+        assertThat(List.of(mesh.lost, mesh.messages)).containsOnly(0);
         assertKernelsEmpty();
     }
 

@@ -7,6 +7,7 @@ import io.onlink.base.key.NodeKeyPair;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.KeyedClaim;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PairStatus.Kind;
 import io.onlink.linux.model.KernelException;
@@ -33,6 +34,7 @@ class KeyRulesTest implements EspReconciler.Network {
     private long now;
 
     // What b says.
+    private EspSettings settings;
     private Advertisement b = runWith(Feature.KEY_EXCHANGE, Feature.ENCRYPT);
     private EphemeralKey key = new EphemeralKey(random);
     private long epoch = 1;
@@ -66,14 +68,16 @@ class KeyRulesTest implements EspReconciler.Network {
     }
 
     private void start(Set<Feature> setting) throws KernelException {
-        pair = new Pair(new EspSettings(A, true, setting, 40_000, List.of(), List.of()), B, installed(), random);
+        settings = new EspSettings(A, setting, 40_000, List.of(), List.of());
+        pair = new Pair(settings, B, installed(), random);
         passAfter(0, null);
     }
 
     private void passAfter(int seconds, EspMessage message) throws KernelException {
         now += TimeUnit.SECONDS.toNanos(seconds);
         Timers timers = new Timers(now, 0);
-        pair.observe(new EspPeer(b, false, false, false), installed(), message);
+        PairMode mode = b == null ? PairMode.PLAIN : PairMode.of(settings.features(), b.features(), false);
+        pair.observe(settings, new EspPeer(b, mode, false, false), installed(), message);
         pair.reconcile(kernel, timers);
         pair.send(this, ++sequence, timers);
         status = pair.conclude("");

@@ -9,6 +9,7 @@ import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -32,17 +33,14 @@ class ManyPairsTest implements EspReconciler.Network {
 
     private final FakeEspKernel kernel = new FakeEspKernel();
     private final EspReconciler reconciler = new EspReconciler(
-            new EspSettings(Ipv4.parse("192.0.2.1"), true, REQUIRE, 1, List.of(), List.of()),
-            kernel,
-            this,
-            new Random(1));
+            new EspSettings(Ipv4.parse("192.0.2.1"), REQUIRE, 1, List.of(), List.of()), kernel, this, new Random(1));
     private final Map<Ipv4, EspPeer> peers = IntStream.range(0, 1000)
             .mapToObj(i -> new Advertisement(
                     new NodeName("h" + i),
                     new Run(i + 1, 1, 5114, "test", Optional.empty()),
                     new Claim(new Ipv4(0xac140001 + i), List.of(), 1, GrantToken.NONE, true, Reservations.NONE),
                     new Capabilities(REQUIRE, Attachment.NONE)))
-            .collect(Collectors.toMap(Advertisement::nodeIp, run -> new EspPeer(run, true, false, false)));
+            .collect(Collectors.toMap(Advertisement::nodeIp, run -> new EspPeer(run, PairMode.REQUIRE, false, false)));
     private final List<Ipv4> told = new ArrayList<>();
 
     private EspReconciler.Result pass(long millis) throws KernelException {
@@ -71,14 +69,14 @@ class ManyPairsTest implements EspReconciler.Network {
     void peerThatBeginsToRequireIsBlockedAtOnce() throws KernelException {
         Ipv4 self = Ipv4.parse("192.0.2.1");
         Ipv4 late = Ipv4.parse("192.0.2.2");
-        EspSettings prefer = new EspSettings(self, true, Set.of(Feature.ENCRYPT), 1, List.of(), List.of());
+        EspSettings prefer = new EspSettings(self, Set.of(Feature.ENCRYPT), 1, List.of(), List.of());
         EspReconciler busy = new EspReconciler(prefer, kernel, this, new Random(1));
         Map<Ipv4, EspPeer> all = new HashMap<>(Map.of(late, EspPeer.SILENT));
         busy.reconcile(Map.copyOf(all), Map.of(), 0);
         all.putAll(peers);
         busy.reconcile(Map.copyOf(all), Map.of(), MILLI);
 
-        all.put(late, new EspPeer(null, true, false, false));
+        all.put(late, new EspPeer(null, PairMode.REQUIRE, false, false));
         busy.reconcile(all, Map.of(), 2 * MILLI);
 
         assertThat(kernel.send(new EspPolicy.Selector(true, self, late, 4, 0, 0, 0)))

@@ -9,6 +9,7 @@ import io.onlink.core.mesh.Capabilities;
 import io.onlink.core.mesh.Claim;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.grant.GrantToken;
@@ -35,6 +36,12 @@ final class TwoNodes {
     static final Set<Feature> OFF = Set.of();
     static final Set<Feature> PREFER = Set.of(Feature.ENCRYPT);
     static final Set<Feature> REQUIRE = Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED);
+
+    /** These are the features of a host with {@code auto}, during its trial of {@code require}, and after that. */
+    static final Set<Feature> AUTO = Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.PLAIN_IN_PRIVATE);
+
+    static final Set<Feature> TRYING = Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.PREFERS_ENCRYPTION);
+    static final Set<Feature> STRICT = Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED);
 
     private static final int TICKS_PER_SECOND = 10;
     private static final int TEST_PORT = 40_000;
@@ -146,10 +153,7 @@ final class TwoNodes {
             if (!setting.isEmpty() || !kernel.states.isEmpty() || !kernel.policies.isEmpty()) {
                 features.add(Feature.KEY_EXCHANGE);
                 agent = new EspReconciler(
-                        new EspSettings(nodeIp, !setting.isEmpty(), features, TEST_PORT, List.of(), List.of()),
-                        kernel,
-                        this,
-                        random);
+                        new EspSettings(nodeIp, features, TEST_PORT, List.of(), List.of()), kernel, this, random);
             }
             self = new Advertisement(
                     name,
@@ -184,10 +188,26 @@ final class TwoNodes {
             }
         }
 
+        private PairMode mode() {
+            return self == null || heard == null
+                    ? PairMode.PLAIN
+                    : PairMode.of(self.features(), heard.features(), false);
+        }
+
+        /** Changes the setting within the run. The other node hears of it up to two seconds later. */
+        void change(Set<Feature> setting) {
+            if (agent != null) {
+                self = self.featuring(setting);
+                agent.configure(new EspSettings(nodeIp, setting, TEST_PORT, List.of(), List.of()));
+                woken = true;
+                within(20, () -> other().heard = self);
+            }
+        }
+
         private void tick() {
             long now = tick * TimeUnit.SECONDS.toNanos(1) / TICKS_PER_SECOND;
             Map<Ipv4, EspPeer> peers =
-                    routed ? Map.of(other().nodeIp, new EspPeer(heard, false, pathDown, onVti)) : Map.of();
+                    routed ? Map.of(other().nodeIp, new EspPeer(heard, mode(), pathDown, onVti)) : Map.of();
             if (agent != null && (woken || !inbox.isEmpty() || !peers.equals(lastPeers) || now >= result.nextPass())) {
                 woken = false;
                 lastPeers = peers;
@@ -238,7 +258,7 @@ final class TwoNodes {
             var received = new EspReconciler.Received(
                     self.boot(), alter.apply(EspMessage.decode(message.encode()).orElseThrow()));
             Runnable deliver = () -> {
-                if (to.equals(other().self)) {
+                if (other().self != null && to.boot() == other().self.boot()) {
                     other().inbox.put(nodeIp, received);
                 }
             };

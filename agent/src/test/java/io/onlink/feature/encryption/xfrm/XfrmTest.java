@@ -102,7 +102,7 @@ class XfrmTest {
         Map<Ipv4, EspPeer> peers = new HashMap<>();
         IntStream.range(0, 100).forEach(i -> peers.put(new Ipv4(B.bits() + i), EspPeer.SILENT));
         EspSettings settings =
-                new EspSettings(A, true, Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED), 1, List.of(), List.of());
+                new EspSettings(A, Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED), 1, List.of(), List.of());
         inside(() -> {
             run("ip link add other0 up type bridge");
             run("ip address add 192.0.2.1/24 dev other0");
@@ -134,8 +134,8 @@ class XfrmTest {
     void manyPeersAreHashedByTheirAddressUntilAllIsRemoved(int peers, String before, String during) throws Exception {
         inside(() -> {
             run("ip xfrm policy set hthresh4 " + before);
-            EspSettings settings = new EspSettings(
-                    A, true, Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED), 1, List.of(), List.of());
+            EspSettings settings =
+                    new EspSettings(A, Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED), 1, List.of(), List.of());
             try (Xfrm xfrm = Xfrm.open()) {
                 new EspReconciler(settings, xfrm, null, new Random(1))
                         .reconcile(

@@ -1,0 +1,49 @@
+package io.onlink.base.config;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Holds the settings of a running agent. Only {@code encrypt} can change without a restart. It is thread-safe. */
+public final class LiveConfig {
+    private static final List<Setting> CHANGEABLE = List.of(Setting.ENCRYPT);
+
+    private volatile Config config;
+
+    public LiveConfig(Config first) {
+        this.config = first;
+    }
+
+    /** Returns whether an agent can go from one of these settings to the other without a restart. */
+    public static boolean needsNoRestart(Config before, Config after) {
+        return CHANGEABLE.containsAll(before.differences(after));
+    }
+
+    public Config get() {
+        return config;
+    }
+
+    /** Returns the settings that a restart would have: those of the file, and this run's flags and variables. */
+    public Config reread() throws ConfigException {
+        List<Config.Effective> fixed = config.effective().stream()
+                .filter(line -> line.overridesFile() && line.setting() != Setting.CONFIG)
+                .toList();
+        Stream<String> flags = fixed.stream()
+                .filter(Config.Effective::isFlag)
+                .map(line -> line.setting().flag() + "=" + line.value());
+        return new ConfigReader()
+                .read(
+                        Stream.concat(Stream.of(Setting.CONFIG.flag() + "=" + config.text(Setting.CONFIG)), flags)
+                                .toList(),
+                        Config.Effective.variables(fixed.stream().filter(line -> !line.isFlag())));
+    }
+
+    /** Takes the settings file's present values. Returns false, and changes nothing, if they need a restart. */
+    public synchronized boolean followFile() throws ConfigException {
+        Config next = reread();
+        if (!needsNoRestart(config, next)) {
+            return false;
+        }
+        config = next;
+        return true;
+    }
+}

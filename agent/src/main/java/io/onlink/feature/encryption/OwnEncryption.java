@@ -1,0 +1,169 @@
+package io.onlink.feature.encryption;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.LiveConfig;
+import io.onlink.base.config.Setting;
+import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.PairMode;
+import io.onlink.core.mesh.Site;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.FactsFile.Fact;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the setting {@code encrypt} into the feature bits from which both ends of a pair compute their {@link PairMode}.
+ * The bits can change during a run. This class is thread-safe.
+ *
+ * <p>Two things make the bits differ from the setting. A host that was upgraded from 0.8.0 only prefers encryption for
+ * its public pairs until all of them have been encrypted, so that closed ports cut nothing. And before a stricter value
+ * takes effect, a trial lets the affected pairs prefer encryption, so that they get their keys without a loss.
+ */
+public final class OwnEncryption {
+    /** A trial ends by itself after this time. That leaves time to restart an agent that has flags. */
+    static final Duration TRIAL = Duration.ofMinutes(5);
+
+    private static final List<String> UPGRADED = List.of("prefer");
+    private static final List<String> ORDINARY = List.of("require");
+
+    private static final Set<Feature> OWN = EnumSet.of(
+            Feature.KEY_EXCHANGE,
+            Feature.ENCRYPT,
+            Feature.ENCRYPT_REQUIRED,
+            Feature.PLAIN_IN_PRIVATE,
+            Feature.PREFERS_ENCRYPTION,
+            Feature.REQUIRES_IN_PUBLIC);
+
+    private final LiveConfig settings;
+    private final EspSupport esp;
+    private final FactsFile facts;
+    private final Site site;
+    private final LongSupplier clock;
+    private volatile @Nullable Trial trial;
+
+    private record Trial(Config.Encrypt value, long endsAt) {}
+
+    /** Takes the settings and the kernel's abilities. The clock is monotonic and counts nanoseconds. */
+    public OwnEncryption(LiveConfig settings, EspSupport esp, FactsFile facts, Site site, LongSupplier clock) {
+        this.settings = settings;
+        this.esp = esp;
+        this.facts = facts;
+        this.site = site;
+        this.clock = clock;
+        endUpgradeIfNamed();
+    }
+
+    /** Records, at the first start of this version, whether this host comes from an unencrypted mesh of 0.8.0. */
+    public static void firstStart(FactsFile facts, boolean upgraded) {
+        facts.keep(Fact.PUBLIC_PAIRS, upgraded ? UPGRADED : ORDINARY);
+    }
+
+    /** Returns the bits that express a value of the setting. */
+    public static Set<Feature> wish(Config.Encrypt value) {
+        return switch (value) {
+            case OFF -> EnumSet.of(Feature.PLAIN_IN_PRIVATE);
+            case AUTO -> EnumSet.of(Feature.PLAIN_IN_PRIVATE, Feature.REQUIRES_IN_PUBLIC);
+            case PREFER -> EnumSet.of(Feature.PREFERS_ENCRYPTION);
+            case REQUIRE -> EnumSet.of(Feature.ENCRYPT_REQUIRED);
+        };
+    }
+
+    /** Returns the bits that express the wish of a host with these settings and this history. */
+    public static Set<Feature> wish(Config config, FactsFile facts) {
+        return !config.isSet(Setting.ENCRYPT) && facts.get(Fact.PUBLIC_PAIRS).equals(UPGRADED)
+                ? EnumSet.of(Feature.PLAIN_IN_PRIVATE, Feature.PREFERS_ENCRYPTION)
+                : wish(config.encrypt());
+    }
+
+    /** Returns this host's bits for encryption: its wish, and what its kernel can do. */
+    public Set<Feature> features() {
+        // The trial is read first, because it ends after the settings have changed.
+        Trial running = trial;
+        Set<Feature> features = wish(config(), facts);
+        // An agent of 0.8.0 knows only this bit. With it, such a peer with "prefer" sends no plain text.
+        if (features.contains(Feature.REQUIRES_IN_PUBLIC) && hasOnlyPublicPairs()) {
+            features.add(Feature.ENCRYPT_REQUIRED);
+        }
+        if (running != null && running.endsAt - clock.getAsLong() > 0) {
+            features.add(Feature.PREFERS_ENCRYPTION);
+            if (running.value == Config.Encrypt.REQUIRE) {
+                features.remove(Feature.PLAIN_IN_PRIVATE);
+            }
+        }
+        features.addAll(esp.hasXfrm() ? Set.of(Feature.KEY_EXCHANGE) : Set.of());
+        features.addAll(esp.offersEsp() ? Set.of(Feature.ENCRYPT) : Set.of());
+        return features;
+    }
+
+    /** Returns the {@code advertised} features with the present bits for encryption. */
+    public Set<Feature> updated(Set<Feature> advertised) {
+        Set<Feature> all = features();
+        advertised.stream().filter(feature -> !OWN.contains(feature)).forEach(all::add);
+        return all;
+    }
+
+    private boolean hasOnlyPublicPairs() {
+        return esp.nodeIp().crossesInternet() || (site.network().isEmpty() && hasPublicAddress());
+    }
+
+    private boolean hasPublicAddress() {
+        return site.nat().map(Site.Nat::publicIp).orElse(esp.nodeIp()).crossesInternet();
+    }
+
+    /** Returns whether the pair with a host of which only the node IP is known may be public. */
+    boolean mayBePublic(Ipv4 peer) {
+        return peer.crossesInternet() || esp.nodeIp().crossesInternet() || hasPublicAddress();
+    }
+
+    public EspSupport esp() {
+        return esp;
+    }
+
+    Config config() {
+        return settings.get();
+    }
+
+    /** Returns whether this host still tolerates unencrypted public pairs because of its upgrade. */
+    boolean isUpgraded() {
+        return facts.get(Fact.PUBLIC_PAIRS).equals(UPGRADED);
+    }
+
+    /** Makes this host require encryption for its public pairs from now on, also after a restart. */
+    void endUpgrade() {
+        facts.keep(Fact.PUBLIC_PAIRS, ORDINARY);
+    }
+
+    private void endUpgradeIfNamed() {
+        if (config().isSet(Setting.ENCRYPT)) {
+            endUpgrade();
+        }
+    }
+
+    /** Starts or extends the trial of {@code auto} or {@code require}. */
+    void tryOut(Config.Encrypt value) {
+        trial = new Trial(value, clock.getAsLong() + TRIAL.toNanos());
+    }
+
+    /**
+     * Takes the value of the settings file, and ends the trial. Returns false, and changes nothing, if the file has
+     * other changes, which need a restart.
+     */
+    boolean followFile() throws ConfigException {
+        if (!settings.followFile()) {
+            return false;
+        }
+        endUpgradeIfNamed();
+        endTrial();
+        return true;
+    }
+
+    void endTrial() {
+        trial = null;
+    }
+}
