@@ -26,7 +26,7 @@ Recommends: dnsmasq iproute kmod
 
 %description
 Every host can reach every other host's subnet over IPIP tunnels. Agents find
-each other by gossip; there is no server. IPsec encryption is optional.
+each other by gossip; there is no server. Public paths are encrypted.
 
 The package contains the Java runtime that it needs.
 

@@ -1014,6 +1014,16 @@ tests:
       - eval_time: 20m
         expr: 'count(ALERTS{alertname!="OnlinkNotEncrypted"})'
         exp_samples: []
+  - name: OnlinkNotEncrypted fires for plain text on a public path
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
+      - series: 'onlink_peer_encryption{job="onlink", instance="a", peer="b", state="exposed"}'
+        values: '1x60'
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count(ALERTS{alertname="OnlinkNotEncrypted", alertstate="firing", peer="b"})'
+        exp_samples: [{ labels: '{}', value: 1 }]
   - name: OnlinkNotEncrypted is silent while encryption is turned on
     interval: 30s
     input_series:
