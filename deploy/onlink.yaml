@@ -121,9 +121,9 @@ seed: [seed1.example.net, seed2.example.net]
 # bridge.
 #cni: none
 
-# Whether packets between nodes are encrypted with IPsec: off, prefer (with peers that can), or require (no
-# traffic with other peers).
-#encrypt: off
+# Which traffic between nodes must be encrypted: auto (that with a public address), require (all), prefer
+# (all, with plain text as the fallback) or off.
+#encrypt: auto
 
 # Whether other hosts need a rule in allow to reach this host's subnets and LANs: off, count (only show what
 # would be denied) or enforce. Needs the guard of nftables.

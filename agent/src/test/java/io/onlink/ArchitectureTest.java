@@ -522,7 +522,7 @@ class ArchitectureTest {
                 .filteredOn(method -> method.getModifiers().contains(JavaModifier.PUBLIC)
                         && method.getReturnType().getName().contains("java.lang.String"))
                 .extracting(JavaCodeUnit::getName)
-                .containsOnly("names", "objectionToRequire", "settingsOfMembers", "toString");
+                .containsOnly("names", "objectionToTrial", "settingsOfMembers", "toString");
     }
 
     private static List<String> sourcesWith(String paths, String pattern) throws IOException {

@@ -2,6 +2,7 @@ package io.onlink.control;
 
 import io.onlink.base.config.Setting;
 import io.onlink.control.Survey.Host;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import java.util.ArrayList;
@@ -65,10 +66,12 @@ record Comparison(
         for (Host host : survey.withSubnets()) {
             String version = host.member().version();
             Report report = host.report().orElse(null);
-            // Gossip tells this setting even without a report, but not whether it is named.
+            // Gossip tells this setting even without a report, but not whether it is named. In 0.8.0, the default is
+            // off.
             String encrypt = Setting.ENCRYPT.key();
             boolean isDefault = (report == null || !report.settings().containsKey(encrypt))
-                    ? host.encrypt().equals(Setting.ENCRYPT.defaultText())
+                    ? host.encrypt()
+                            .equals(host.member().features().contains(Feature.PLAIN_IN_PRIVATE) ? "auto" : "off")
                     : report.defaults().contains(encrypt);
             groups.add(new Group(
                     Map.of(encrypt, host.encrypt()),
@@ -148,6 +151,11 @@ record Comparison(
                 <= chosen.values().stream().mapToInt(List::size).sum()) {
             return List.of("no value of " + key
                     + " has a majority; choose one, and give it to 'onlink set' on the hosts" + " that lack it");
+        }
+        if (setting == Setting.ENCRYPT
+                && !usual.getKey().equals("require")
+                && (values.containsKey("off") || values.containsKey("auto"))) {
+            return List.of(); // That fix could put plain text on a public path.
         }
         String model = Collections.min(usual.getValue());
         String others = Problem.some(values.entrySet().stream()

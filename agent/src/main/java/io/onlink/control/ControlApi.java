@@ -2,7 +2,6 @@ package io.onlink.control;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Listen;
-import io.onlink.base.config.LiveConfig;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.IoErrors;
@@ -17,6 +16,7 @@ import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Progress;
+import io.onlink.extension.LiveConfig;
 import io.onlink.extension.PageText;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.guard.rules.GuardCounts;

@@ -111,7 +111,12 @@ final class MembersPage {
         if (names(survey, host -> !host.encrypt().equals("require")).isEmpty() && survey.complete()) {
             return new Require("in_use", List.of(), "all hosts require encryption");
         }
-        List<String> unable = names(survey, host -> !host.member().features().contains(Feature.KEY_EXCHANGE));
+        List<String> unable = names(
+                survey,
+                host -> !host.member().features().contains(Feature.KEY_EXCHANGE)
+                        && host.report()
+                                .filter(report -> report.encrypted() == report.peers())
+                                .isEmpty());
         if (!unable.isEmpty()) {
             return new Require(
                     "no",

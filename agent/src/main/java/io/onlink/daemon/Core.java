@@ -2,7 +2,6 @@ package io.onlink.daemon;
 
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.LiveConfig;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.inet.Prefix;
@@ -36,6 +35,7 @@ import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.daemon.RunControl.End;
+import io.onlink.extension.LiveConfig;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.nat.AddressQuestions;
 import io.onlink.feature.report.AddressReport;

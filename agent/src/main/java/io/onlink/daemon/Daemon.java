@@ -2,10 +2,10 @@ package io.onlink.daemon;
 
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.LiveConfig;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.OnlinkCommand;
 import io.onlink.daemon.RunControl.End;
+import io.onlink.extension.LiveConfig;
 import io.onlink.feature.boot.AccessGap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

@@ -2,7 +2,6 @@ package io.onlink.daemon;
 
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.LiveConfig;
 import io.onlink.control.ControlApi;
 import io.onlink.control.MeshApi;
 import io.onlink.control.MeshWide;
@@ -10,6 +9,7 @@ import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.PathFacts;
+import io.onlink.extension.LiveConfig;
 import io.onlink.feature.nat.AddressQuestions;
 import io.onlink.feature.report.Roster;
 import io.onlink.host.preflight.HiddenServers;

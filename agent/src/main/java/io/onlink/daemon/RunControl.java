@@ -2,7 +2,6 @@ package io.onlink.daemon;
 
 import io.onlink.base.build.Version;
 import io.onlink.base.config.Config;
-import io.onlink.base.config.LiveConfig;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.http.Response;
 import io.onlink.base.inet.Ipv4;
@@ -16,6 +15,7 @@ import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.status.NodeStatus;
+import io.onlink.extension.LiveConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -43,7 +43,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -263,15 +262,13 @@ class NewHostTest {
         assertThat(init("--encrypt=require", "--bridge=mybr0")).isEqualTo(78);
         assertThat(printed(err))
                 .contains(
-                        "with encrypt: off, not require. Nothing was changed.",
+                        "with encrypt: auto, not require. Nothing was changed.",
                         "run: onlink set encrypt=require --config ");
         assertThat(file("a/onlink.yaml")).hasContent(settings);
     }
 
-    @ParameterizedTest
-    @CsvSource({"y, true", "sure/ YES, true", "n, false", "'', false"})
-    void initOffersEncryption(String typed, boolean encrypts) throws Exception {
-        Iterator<String> answers = List.of(typed.split("/", -1)).iterator();
+    @Test
+    void initNeitherAsksAboutEncryptionNorNamesIt() throws Exception {
         Invocation call = Invocation.parse(
                 CommandTable.root(config -> 0).subcommand("init").orElseThrow(),
                 List.of(
@@ -282,11 +279,12 @@ class NewHostTest {
                 Map.of("ONLINK_CONFIG", file("onlink.yaml").toString()),
                 streams(""),
                 StoppedAgent::problem);
-        assertThat(new InitCommand(call, HEALTHY, question -> answers.next()).run(new Outcome()))
+        assertThat(new InitCommand(call, HEALTHY, question -> {
+                            throw new AssertionError(question);
+                        })
+                        .run(new Outcome()))
                 .isZero();
-        assertThat(Files.readString(file("onlink.yaml")).contains("\nencrypt: require\n"))
-                .isEqualTo(encrypts);
-        assertThat(printed(out).contains("is not encrypted")).isNotEqualTo(encrypts);
+        assertThat(file("onlink.yaml")).content().doesNotContain("\nencrypt:");
     }
 
     @Test
@@ -469,7 +467,7 @@ class NewHostTest {
         assertThat(addedSeeds()).containsExactly("172.16.0.9:5114");
         assertThat(printed(out))
                 .containsOnlyOnce("warning")
-                .contains("the setting encrypt is off here, but require in the invitation");
+                .contains("the setting encrypt is auto here, but require in the invitation");
         assertThat(file("b/onlink.yaml")).hasContent(settings);
     }
 

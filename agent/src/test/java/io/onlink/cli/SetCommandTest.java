@@ -387,10 +387,12 @@ class SetCommandTest {
     void refusalTellsAScriptTheSafeFirstStep() {
         ListFile.nodes(StateDirectory.of(work)).keep(List.of(KnownNode.parse("c 192.0.2.3 - NO 0")));
 
-        assertThat(forScript("set --json encrypt=require"))
+        assertThat(forScript("set --json --force links=per-peer mode=gre key=1"))
+                .startsWith("0 ");
+        assertThat(forScript("set --json key=2"))
                 .startsWith("1 {\"changed\":false,")
-                .contains("\"first\":[[\"set\",\"encrypt=prefer\"]]");
-        assertThat(forScript("set --json encrypt=require gossip-port=6000")).contains("\"first\":[]");
+                .contains("\"first\":[[\"unset\",\"key\"]]");
+        assertThat(forScript("set --json key=2 gossip-port=6000")).contains("\"first\":[]");
     }
 
     @Test

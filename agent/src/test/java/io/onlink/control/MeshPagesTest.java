@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code onlink members}, {@code onlink paths --all} and {@code /targets}. */
 class MeshPagesTest {
-    private static final Set<Feature> PREFER = Set.of(Feature.ENCRYPT);
+    private static final Set<Feature> PREFER = Set.of(Feature.KEY_EXCHANGE, Feature.ENCRYPT);
     private static final Map<String, String> USUAL = Map.of("mesh keys", "aa");
 
     /** The host "h" and a number. */
@@ -115,7 +115,7 @@ class MeshPagesTest {
 
                 differs   encrypt: off on h4; prefer on h1, h2, h3, h5, h6
                 differs   mesh keys: bb,aa on h2; aa on h1, h3
-                encrypt   require is not safe: it would cut off h4; run 'onlink set encrypt=prefer' there
+                encrypt   require is not safe: it would cut off h4; upgrade the agent there, or load the module xfrm_user
                 """);
     }
 
@@ -132,7 +132,7 @@ class MeshPagesTest {
     @Test
     void requireIsSafeOnlyIfEveryPairEncrypts() {
         Host good = host(1, PREFER, USUAL, 2, "");
-        Host unanswered = missing(member(2, Kind.ALIVE, Set.of(Feature.ENCRYPT), 0));
+        Host unanswered = missing(member(2, Kind.ALIVE, PREFER, 0));
         Host silent = missing(member(3, Kind.SILENT, PREFER, 0));
 
         assertThat(MembersPage.json(mesh(good, unanswered))).contains("\"require\":{\"safe\":\"yes\",\"hosts\":[]}");
@@ -156,9 +156,9 @@ class MeshPagesTest {
         assertThat(MembersPage.text(byWireGuard)).doesNotContain("off").contains("require is safe");
         assertThat(MembersPage.json(byWireGuard)).doesNotContain("off");
         assertThat(MembersPage.text(mesh(usual, host(2, noEsp, prefer, 0, ""))))
-                .contains("prefer:0/2", "require is not safe: some traffic of h2 is not encrypted");
-        assertThat(MembersPage.text(mesh(usual, host(2, Set.of(Feature.WIREGUARD), prefer, 2, ""))))
-                .contains("require is not safe: it needs the module xfrm_user on h2");
+                .contains("prefer:0/2", "some traffic of h2 is not encrypted; to encrypt all traffic, run");
+        assertThat(MembersPage.text(mesh(usual, host(2, Set.of(Feature.WIREGUARD), prefer, 0, ""))))
+                .contains("it would cut off h2; upgrade the agent there, or load the module xfrm_user");
     }
 
     @Test
@@ -287,7 +287,7 @@ class MeshPagesTest {
     void hostOnWireGuardIsNotCalledCutOff() {
         assertThat(MembersPage.text(
                         mesh(host(1, Set.of(Feature.ENCRYPT_REQUIRED), USUAL, 2, ""), host(2, Set.of(), USUAL, 2, ""))))
-                .contains("all traffic of h2 is encrypted, but encrypt is off there");
+                .contains("require is safe");
     }
 
     @Test

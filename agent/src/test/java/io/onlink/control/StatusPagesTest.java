@@ -11,6 +11,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Peers;
 import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
@@ -144,6 +145,7 @@ class StatusPagesTest {
     void oneCauseComesFirstWithItsCommand() {
         status = node("require");
         NodeName b = peer("b", "ipip", PathVerdict.NO_KEYS);
+        peers.replaceAll(peer -> Peers.with(peer, PairMode.REQUIRE));
         status.problem(Code.NO_KEYS.error("b: waiting for keys").about(b));
         status.problem(Code.NOT_ENCRYPTED.error("ESP does not pass").about(b));
         status.problem(ESP_DROPPED);
@@ -191,14 +193,18 @@ class StatusPagesTest {
                 peer("b", "ipip+esp", PathVerdict.OK), new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, true));
         assertThat(verdict()).endsWith("reaches 1 of 1 peer; traffic is encrypted");
         peer("c", "ipip", PathVerdict.NOT_PROBED);
-        assertThat(verdict()).endsWith("reaches 1 of 2 peers (1 not measured); traffic with 1 of 2 peers is encrypted");
+        assertThat(verdict())
+                .endsWith("(1 not measured); traffic is encrypted to 1 peer, plain to 1 on the private network");
     }
 
     @Test
-    void bypassedPoliciesAreNotCalledEncryption() {
-        status = node("require");
-        status.problem(Code.ENCRYPT.error("disable_xfrm is set"));
-        assertThat(verdict()).endsWith("has no peers; traffic is not encrypted");
+    void verdictNamesPlainTextOnAPublicPath() {
+        status = node("auto");
+        assertThat(verdict()).endsWith("has no peers; traffic is encrypted if an address is public");
+
+        Peer far = new Peer(new NodeName("far"), Ipv4.parse("198.51.100.2"), List.of(Prefix.parse("10.42.9.0/24")));
+        peers.add(Peers.with(far, PairMode.PREFER));
+        assertThat(verdict()).endsWith("; traffic is plain to 1 peer on a public path");
     }
 
     @Test

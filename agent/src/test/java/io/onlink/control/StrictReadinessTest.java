@@ -2,18 +2,21 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Peers;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Silence;
 import io.onlink.core.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -35,12 +38,14 @@ class StrictReadinessTest {
                 case "prefer", "silent" -> Set.of(Feature.ENCRYPT);
                 default -> Set.of();
             };
-            all.add(new Peer(
-                    name,
-                    new Ipv4(all.size() + 1),
-                    List.of(Prefix.parse("10.43." + all.size() + ".0/24")),
-                    0,
-                    features));
+            all.add(Peers.seenWith(
+                    Config.Encrypt.valueOf(encrypt.toUpperCase(Locale.ROOT)),
+                    new Peer(
+                            name,
+                            new Ipv4(all.size() + 1),
+                            List.of(Prefix.parse("10.43." + all.size() + ".0/24")),
+                            0,
+                            features)));
             if (setting.equals("silent")) {
                 lost.put(name, Silence.REACHABLE);
             }
@@ -53,7 +58,7 @@ class StrictReadinessTest {
     @CsvSource({
         "require, off off, false",
         "require, off silent, false",
-        "off, require require, false",
+        "off, require require, true",
         "require, off prefer, true",
         "off, require off, true",
         "prefer, off require, true",

@@ -6,7 +6,6 @@ import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentWait;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Lets the running agent encrypt the pairs that a new value of {@code encrypt} would close to plain text. The value
@@ -34,16 +33,13 @@ final class EncryptionTrial {
         if (peers == 0) {
             return List.of();
         }
-        AgentWait.until(
-                () -> agent.tryEncryption(after.encrypt())
-                        .filter(AgentClient.Objection::isPending)
-                        .isEmpty(),
+        List<String> objections = AgentWait.untilNone(
+                () -> agent.objectionToTrial(after.encrypt()).stream().toList(),
                 PATIENCE.plus(PER_PEER.multipliedBy(peers)));
-        Optional<AgentClient.Objection> objection = agent.tryEncryption(after.encrypt());
-        if (force || objection.isEmpty()) {
+        if (force || objections.isEmpty()) {
             return List.of();
         }
         agent.cancelEncryptionTrial();
-        return List.of(Risk.Kind.ENCRYPTION.of(objection.get().text()));
+        return objections.stream().map(Risk.Kind.ENCRYPTION::of).toList();
     }
 }

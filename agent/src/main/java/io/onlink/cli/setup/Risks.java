@@ -23,6 +23,7 @@ import io.onlink.feature.grants.Authority;
 import io.onlink.feature.lan.Lans;
 import io.onlink.feature.subnet.SubnetPool;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -152,7 +153,8 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
     List<Risk> present(Mesh mesh) {
         List<Risk> risks = new ArrayList<>();
         boolean requires = !mesh.isAlone() && startsToRequire(mesh);
-        List<NodeName> unable = mesh.names(advert -> !advert.features().contains(Feature.KEY_EXCHANGE));
+        List<NodeName> unable = mesh.names(
+                advert -> Collections.disjoint(advert.features(), Set.of(Feature.KEY_EXCHANGE, Feature.WIREGUARD)));
         add(
                 risks,
                 Risk.Kind.ENCRYPTION,

@@ -2,7 +2,6 @@ package io.onlink.cli.setup;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigReader;
-import io.onlink.base.config.LiveConfig;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.error.NoAnswerException;
@@ -14,6 +13,7 @@ import io.onlink.command.system.Service;
 import io.onlink.command.system.SettingsEdit;
 import io.onlink.command.system.Undo;
 import io.onlink.core.status.Progress;
+import io.onlink.extension.LiveConfig;
 import io.onlink.feature.hostcheck.command.HostFirewall;
 import io.onlink.feature.hostcheck.command.NetworkManagers;
 import io.onlink.feature.hostcheck.command.Openings;

@@ -186,17 +186,13 @@ public final class AgentClient {
                 .orElse(List.of());
     }
 
-    /** Returns a line that tells the user why {@code encrypt: require} is not safe yet, or nothing if it is safe. */
-    public Optional<Objection> tryEncryption(Config.Encrypt value) {
-        Reply reply = tryAsk("POST", "/v1/encrypt/try/" + value.name().toLowerCase(Locale.ROOT))
-                .orElse(new Reply(UNAVAILABLE, "the agent does not answer"));
-        return reply.status() == OK
-                ? Optional.empty()
-                : Optional.of(new Objection(Problem.printable(reply.body().strip()), reply.status() == UNAVAILABLE));
+    /** Starts or extends the trial of {@code auto} or {@code require}. Returns why that value is not safe yet. */
+    public Optional<String> objectionToTrial(Config.Encrypt value) {
+        return tryAsk("POST", "/v1/encrypt/try/" + value.name().toLowerCase(Locale.ROOT))
+                .or(() -> Optional.of(new Reply(UNAVAILABLE, "the agent does not answer")))
+                .filter(reply -> reply.status() != OK)
+                .map(reply -> Problem.printable(reply.body().strip()));
     }
-
-    /** Says why a value of {@code encrypt} is not safe, and whether that may change within seconds. */
-    public record Objection(String text, boolean isPending) {}
 
     public void cancelEncryptionTrial() {
         var unused = tryAsk("POST", "/v1/encrypt/cancel");

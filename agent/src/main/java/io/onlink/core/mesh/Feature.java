@@ -23,7 +23,7 @@ public enum Feature {
     VTI(5),
     /** The node understands the messages of the IPsec key exchange. */
     KEY_EXCHANGE(6),
-    /** The node can encrypt by ESP, and prefers that unless it has {@link #PLAIN_IN_PRIVATE}; see {@link PairMode}. */
+    /** The node can encrypt by ESP, and prefers that with every peer unless it has the bit 26. */
     ENCRYPT(7),
     /** The node requires encryption: it exchanges no overlay traffic with its peers in clear text. */
     ENCRYPT_REQUIRED(8),
@@ -53,7 +53,7 @@ public enum Feature {
     BASELINE(25),
     /** The node does not ask for encryption between private addresses, but it encrypts if its peer asks. */
     PLAIN_IN_PRIVATE(26),
-    /** The node prefers encryption, even if it cannot use ESP. {@link #PLAIN_IN_PRIVATE} limits that to public pairs. */
+    /** The node prefers encryption, even if it cannot use ESP. The bit 26 limits that to public pairs. */
     PREFERS_ENCRYPTION(27),
     /** The node requires encryption for each pair with a public address. */
     REQUIRES_IN_PUBLIC(28),

@@ -206,7 +206,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     public void afterPass(PassReport pass) {
         ReconcileResult result = pass.result();
         if (result != null) {
-            report = report.after(result, now());
+            report = report.after(result, pass.paths(), now());
         }
         knowsAllPeers = result != null && pass.status().viewComplete();
         planChanged.set(true);

@@ -16,6 +16,7 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +29,9 @@ public final class EspSupport {
     private static final Logger LOG = LoggerFactory.getLogger(EspSupport.class);
 
     private final Ipv4 nodeIp;
-    private final boolean hasXfrm = Xfrm.hasPolicies();
-    private final boolean hasLeftovers = hasXfrm && Xfrm.isInstalled();
+    private final boolean hasXfrm;
+    private final boolean hasLeftovers;
+    private final Supplier<Optional<KernelException>> trial;
     private boolean tested;
     private volatile Optional<KernelException> obstacle = Optional.empty();
     private volatile boolean wireGuard;
@@ -38,8 +40,11 @@ public final class EspSupport {
     /** Names the sysctl that makes the kernel ignore the policies, or is empty. */
     private volatile String bypassed = "";
 
-    private EspSupport(Ipv4 nodeIp) {
+    EspSupport(Ipv4 nodeIp, boolean hasXfrm, boolean hasLeftovers, Supplier<Optional<KernelException>> trial) {
         this.nodeIp = nodeIp;
+        this.hasXfrm = hasXfrm;
+        this.hasLeftovers = hasLeftovers;
+        this.trial = trial;
     }
 
     /**
@@ -49,7 +54,8 @@ public final class EspSupport {
      */
     public static EspSupport check(Config config, LinuxKernel kernel, Ipv4 nodeIp)
             throws ExitException, KernelException {
-        EspSupport support = new EspSupport(nodeIp);
+        boolean hasLeftovers = Xfrm.isInstalled();
+        EspSupport support = new EspSupport(nodeIp, hasLeftovers || Xfrm.hasPolicies(), hasLeftovers, Xfrm::problem);
         if (config.encryptsAllPairs(nodeIp)) {
             support.test();
             support.follow(kernel.dump());
@@ -100,7 +106,7 @@ public final class EspSupport {
             return false;
         }
         tested = true;
-        obstacle = Xfrm.problem();
+        obstacle = trial.get();
         obstacle.ifPresent(why -> LOG.warn("cannot encrypt with ESP: {}", why.text()));
         return obstacle.isPresent();
     }

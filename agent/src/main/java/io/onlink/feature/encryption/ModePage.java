@@ -4,7 +4,6 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Response;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.status.PairStatus;
@@ -37,10 +36,7 @@ public final class ModePage {
                 post.apply("/v1/encrypt/apply", ModePage::apply));
     }
 
-    /**
-     * Starts or extends a trial. The status is 200 if the value would cut off no peer, 503 while keys are being
-     * exchanged, and 409 if waiting does not help.
-     */
+    /** Starts or extends a trial. The status is 200 if the value would cut off no peer, and otherwise 409. */
     private static Response tryOut(Encryption encryption, Config.Encrypt value) {
         Map<Peer, PairStatus> unready = encryption.tryOut(value).orElse(null);
         if (unready == null) {
@@ -49,10 +45,9 @@ public final class ModePage {
             return Response.text(200, "all affected pairs are encrypted");
         }
         List<NodeName> names = unready.keySet().stream().map(Peer::name).toList();
-        boolean mayChange =
-                unready.keySet().stream().anyMatch(peer -> peer.features().contains(Feature.KEY_EXCHANGE));
+
         return Response.text(
-                mayChange ? 503 : 409,
+                409,
                 "encrypt=" + value.name().toLowerCase(Locale.ROOT) + " would cut off " + Problem.some(names)
                         + ": traffic with " + names.get(0) + " is "
                         + unready.values().iterator().next().text());

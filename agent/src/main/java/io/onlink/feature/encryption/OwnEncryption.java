@@ -2,7 +2,6 @@ package io.onlink.feature.encryption;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.LiveConfig;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Feature;
@@ -10,6 +9,7 @@ import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.FactsFile.Fact;
+import io.onlink.extension.LiveConfig;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

@@ -44,7 +44,7 @@ final class FastPathObstacles {
     /**
      * Returns why fast packets would be treated otherwise than normal ones on these links.
      *
-     * @param isOff whether the tunnel link has an offload turned off
+     * @param isOff whether a user has turned an offload of the tunnel link off
      */
     static Optional<String> ofLinks(Config config, Port uplink, String release, Predicate<Offloads> isOff) {
         // Before Linux 6.15, bpf_redirect_peer keeps the entry of connection tracking that br_netfilter gives a packet.

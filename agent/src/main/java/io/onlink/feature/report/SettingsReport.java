@@ -2,11 +2,11 @@ package io.onlink.feature.report;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.LiveConfig;
 import io.onlink.base.config.Setting;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.LiveConfig;
 import io.onlink.extension.Subsystem;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -115,7 +115,7 @@ class ConfigReaderTest {
                         "service-hosts: none  # default",
                         "cni: none  # default",
                         "kubernetes: false  # default",
-                        "encrypt: off  # default",
+                        "encrypt: auto  # default",
                         "access: off  # default",
                         "allow: none  # default",
                         "shared-rules: false  # default",
@@ -183,7 +183,7 @@ class ConfigReaderTest {
                         false,
                         Optional.empty(),
                         false,
-                        Config.Encrypt.OFF,
+                        Config.Encrypt.AUTO,
                         new CarrierSettings(
                                 CarrierSettings.Direct.OFF,
                                 CarrierSettings.Udp.AUTO,

@@ -30,7 +30,11 @@ class FeatureTest {
         "BRIDGE, 18",
         "CHECKS_BACK, 20",
         "BEHIND_SHARED_NAT, 21",
-        "DNS, 23"
+        "DNS, 23",
+        "PLAIN_IN_PRIVATE, 26",
+        "PREFERS_ENCRYPTION, 27",
+        "REQUIRES_IN_PUBLIC, 28",
+        "MTU_OF_BRIDGE, 29"
     })
     void bitsNeverChange(Feature feature, int bit) {
         assertThat(Feature.encode(Set.of(feature))).isEqualTo(1 << bit);

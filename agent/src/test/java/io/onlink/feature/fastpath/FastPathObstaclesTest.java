@@ -51,18 +51,17 @@ class FastPathObstaclesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            off    | bridge | 6.14.2 |              | the node IP is on the bridge eth0
-            off    | bridge | 6.15.0 |              | none
-            off    | bond   | 6.1.0  |              | none
-            off    | bond   | 6.1.0  | SEGMENTATION | an offload of tunl0 is off
-            prefer | bond   | 6.1.0  | SEGMENTATION | none
-            prefer | bond   | 6.1.0  | CHECKSUM     | an offload of tunl0 is off
+            bridge | 6.14.2 |              | the node IP is on the bridge eth0
+            bridge | 6.15.0 |              | none
+            bond   | 6.1.0  |              | none
+            bond   | 6.1.0  | SEGMENTATION | an offload of tunl0 is off
+            bond   | 6.1.0  | CHECKSUM     | an offload of tunl0 is off
             """)
-    void linksThatFastPacketsWouldHarmAreNamed(String encrypt, String kind, String release, Offloads off, String reason)
+    void linksThatFastPacketsWouldHarmAreNamed(String kind, String release, Offloads off, String reason)
             throws ConfigException {
         Port uplink = new Port(2, "eth0", kind, 0, true, false);
 
-        assertThat(FastPathObstacles.ofLinks(config(FIT + " encrypt=" + encrypt), uplink, release, one -> one == off)
+        assertThat(FastPathObstacles.ofLinks(config(FIT), uplink, release, one -> one == off)
                         .orElse("none"))
                 .startsWith(reason);
     }
@@ -71,7 +70,7 @@ class FastPathObstaclesTest {
     void settingsThatExcludeItAreNamed() throws ConfigException {
         assertThat(obstacle(FIT.replace("masquerade=true", "masquerade=false"), false, "6.1", VERSION))
                 .contains("masquerade: true");
-        assertThat(obstacle(FIT + " encrypt=require", false, "6.1", VERSION)).contains("encrypt: require");
+        assertThat(obstacle(FIT + " encrypt=require", false, "6.1", VERSION)).isEqualTo("none");
         assertThat(obstacle(FIT, true, "6.1", VERSION)).contains("uses tc");
     }
 }

@@ -147,15 +147,14 @@ class NetworkSetupTest {
         });
     }
 
-    @ParameterizedTest
-    @CsvSource({"--encrypt=off, 1", "--encrypt=require, 0"})
-    void forwardRulesCoverDirectRoutes(String encrypt, int rules) throws Exception {
+    @Test
+    void forwardRulesCoverDirectRoutes() throws Exception {
         Namespace.inside(() -> {
             run("ip address add 172.16.0.1/24 dev far");
             run("iptables-nft -P FORWARD DROP");
-            apply(Stage.READY, 1446, "--forward-rules=true", "--overlay-unreachable=true", "--direct=auto", encrypt);
+            apply(Stage.READY, 1446, "--forward-rules=true", "--overlay-unreachable=true", "--direct=auto");
             assertThat(run("iptables-nft -S ONLINK-FORWARD").lines().filter(rule -> rule.contains(" far ")))
-                    .hasSize(rules)
+                    .hasSize(1)
                     .allMatch("-A ONLINK-FORWARD -s 10.42.0.0/16 -d 10.42.0.0/16 -i far -j ACCEPT"::equals);
         });
     }

@@ -139,7 +139,7 @@ public final class EspProtection implements Protection {
     /** Keeps the newest message of a peer for the next pass. Returns false if the sender is no peer. */
     public boolean receive(Ipv4 from, EspReconciler.Received received) {
         boolean isNew = !lastPeers.containsKey(from);
-        if (isNew && plan.peers().stream().noneMatch(to -> to.peer().nodeIp().equals(from))) {
+        if (isNew && plan.peers().stream().noneMatch(to -> to.endpoints().contains(from))) {
             return false;
         }
         inbox.merge(from, received, (old, now) -> now.newest(old));
@@ -202,7 +202,7 @@ public final class EspProtection implements Protection {
         Map<Ipv4, EspPeer> all = new HashMap<>();
         planned.endpoints().stream().filter(counts).forEach(endpoint -> all.put(endpoint, EspPeer.SILENT));
         for (Plan.Candidates to : planned.peers()) {
-            if (to.peer().mode() == PairMode.PLAIN && !counts.test(to.peer().nodeIp())) {
+            if (to.peer().mode() == PairMode.PLAIN && to.endpoints().stream().noneMatch(counts)) {
                 continue;
             }
             NodeName name = to.peer().name();

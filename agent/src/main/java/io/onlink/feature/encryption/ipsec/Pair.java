@@ -334,9 +334,10 @@ final class Pair {
         return mode != PairMode.PLAIN && settings.features().contains(Feature.ENCRYPT);
     }
 
+    /** A required pair never stops, because the peer may have heard of a change first, or may still send with its key. */
     private boolean stopping() {
         Side theirs = channel.theirs();
-        return !willing() || (theirs != null && !theirs.willing()) || (blocked && !required());
+        return !required() && (!willing() || (theirs != null && !theirs.willing()) || blocked);
     }
 
     private boolean required() {

@@ -106,6 +106,20 @@ class CarrierChoiceTest {
     }
 
     @Test
+    void pairThatPrefersEncryptionStaysDirectUntilItSendsEsp() throws Exception {
+        inside(() -> {
+            try (CarrierHost a = new CarrierHost(Namespace.TUNNEL).start("--direct auto --encrypt prefer")) {
+                a.peerFeatures.add(Feature.ENCRYPT);
+                assertThat(a.probes("direct", Trial.PASSES).routes()).isEqualTo(DIRECT);
+                assertThat(a.start("--direct auto --encrypt require")
+                                .probes("direct", Trial.PASSES)
+                                .routes())
+                        .isEqualTo(TUNNEL);
+            }
+        });
+    }
+
+    @Test
     void foreignLinkWithOurNameStaysUntouched() throws Exception {
         inside(() -> {
             try (CarrierHost a = new CarrierHost(Namespace.TUNNEL).start("--direct auto")) {

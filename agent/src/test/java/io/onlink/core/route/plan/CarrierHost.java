@@ -44,7 +44,7 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
     public Set<Feature> peerFeatures = EnumSet.of(Feature.DIRECT, Feature.UDP, Feature.GRE, Feature.SIT, Feature.VTI);
     public boolean blocked;
     public boolean encrypted;
-    public boolean hasPolicies = true;
+
     public int peerMtu;
     public int seconds;
 
@@ -136,11 +136,6 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
                 .findFirst()
                 .map(format -> trials.get(format.name()))
                 .orElse(Trial.UNKNOWN);
-    }
-
-    @Override
-    public boolean hasPolicies() {
-        return hasPolicies;
     }
 
     @Override

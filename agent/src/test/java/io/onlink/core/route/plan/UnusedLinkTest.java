@@ -9,6 +9,7 @@ import io.onlink.base.inet.OuterHeader;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Peers;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.route.FakeKernel;
@@ -50,6 +51,7 @@ class UnusedLinkTest implements PathFacts {
         kernel.apply(List.of(new Change.WriteDevice(old, false)));
         Config config = FreshHost.reader()
                 .read(List.of("--node-name=a", "--subnet=10.42.1.0/24", "--encrypt=" + encrypt), Map.of());
+        peers = List.of(Peers.seenWith(config.encrypt(), peers.get(0)));
         TunnelSettings links = new TunnelSettings("tunl0", config.subnets(), nodeIp, 0, "", true);
         reconciler = new Reconciler(kernel, links, Integer.MAX_VALUE, List.of())
                 .with(Selection.of(new LocalHost(config, links, false, Optional.empty(), Neighbours.NONE)));

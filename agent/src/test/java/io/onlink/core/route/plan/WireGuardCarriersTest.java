@@ -15,6 +15,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Peers;
 import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.FakeKernel;
@@ -59,6 +60,7 @@ class WireGuardCarriersTest implements PathFacts {
     private List<Peer> peers = List.of(B, C);
     private List<Peer> absent = List.of();
     private OptionalInt measured = OptionalInt.of(0);
+    private boolean hasPolicies = true;
     private boolean adopting;
     private boolean agentHeard = true;
     private long now;
@@ -98,6 +100,11 @@ class WireGuardCarriersTest implements PathFacts {
     @Override
     public OptionalInt mtu(Peer peer, Family family, String link) {
         return measured;
+    }
+
+    @Override
+    public boolean hasPolicies() {
+        return hasPolicies;
     }
 
     private void trials(Trial tunnel, Trial wireGuard, Trial relay) {
@@ -192,13 +199,24 @@ class WireGuardCarriersTest implements PathFacts {
 
     @Test
     void requireKeepsBothCarriers() throws Exception {
-        restart("--wireguard=auto", "--relay=auto", "--encrypt=require");
+        peers = List.of(B, Peers.with(C, PairMode.REQUIRE));
         relay();
         assertThat(pass().hops().get(1).ways())
                 .extracting(Way::name, Way::esp)
                 .containsExactly(
                         Tuple.tuple("ipip", true), Tuple.tuple("wireguard", false), Tuple.tuple("relay", false));
         assertThat(pass().workloadMtu()).isEqualTo(1440);
+    }
+
+    @Test
+    void withoutPoliciesARequiredPairNeverGetsTheTunnel() throws Exception {
+        hasPolicies = false;
+        peers = List.of(Peers.with(B, PairMode.REQUIRE), Peers.with(C, PairMode.REQUIRE));
+        assertThat(pass().hops()).extracting(Hop::carrier).containsExactly("none");
+        assertThat(pass().plan().endpoints()).containsExactly(C.nodeIp());
+
+        agreed = Optional.of(new Fallback(Need.WIREGUARD, true, KEY, Optional.empty()));
+        assertThat(pass().hops().get(0).ways()).extracting(Way::name).containsExactly("wireguard");
     }
 
     /** The headers of WireGuard have 40 bytes more than that of IPIP. */

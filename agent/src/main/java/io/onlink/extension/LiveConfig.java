@@ -1,5 +1,9 @@
-package io.onlink.base.config;
+package io.onlink.extension;
 
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Setting;
 import java.util.List;
 import java.util.stream.Stream;
 
