@@ -11,6 +11,7 @@ saved      a firewall that is saved and loaded again
 host       one host with its agent and its container
 traffic    pings and TCP connections
 mesh       all of these together
+readable   who has sent a readable packet to whom, and whether it may
 checks     the promises; a new one is a function with @check
 claims     what a fixed world expects of one event
 trial      runs the events and applies the checks

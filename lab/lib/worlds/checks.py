@@ -6,15 +6,17 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, field
+from itertools import permutations
 from random import Random
 
-from . import knocks, saved
+from . import knocks, readable, saved
 from .events import VERDICT_SECONDS, Event
 from .host import Host
 from .mesh import Mesh
-from .network import FIRST_FRAGMENTS, KEEP, UNENCRYPTED, Packet, Tap
+from .model import Mode
+from .network import FIRST_FRAGMENTS, KEEP, UNENCRYPTED, Capture, Packet, Tap
 from .rules import INTRUDER_PORT, RULED_PORTS
-from .strangers import datagram
+from .strangers import INTRUSION, datagram
 from .system import read, within
 from .traffic import MARK, PORTS, Flow, full_size_failures, tcp_failures
 
@@ -23,6 +25,7 @@ LONGEST_TCP_PAUSE = 125
 INNER_FLOWS = 60
 MOVE_SECONDS = 2
 PROBE_ECN = 1
+WORKLOAD_OVERHEAD = 60  # A new workload network has the MTU 1440 on a link with 1500.
 KNOCKS = 40  # of each verdict
 
 
@@ -173,6 +176,79 @@ def wireguard(mesh: Mesh, step: Step) -> Iterator[str]:
             yield from (str(packet) for packet in judged_packets(mesh, tap.take()) if MARK in packet.data)
 
 
+def expected_summary(mesh: Mesh, host: Host, plain_ways: set[str]) -> str:
+    """The end of the first line of the status."""
+    peers = [name for name in mesh.model.live() if name != host.name]
+    public = [mesh.model.is_public(host.name, peer) for peer in peers if host.name + peer in plain_ways]
+    if not public:
+        return "traffic is encrypted"
+    if public.count(False) == len(peers):
+        return "traffic is not encrypted"
+    counts = {
+        "encrypted to {}": len(peers) - len(public),
+        "plain to {} on the private network": public.count(False),
+        "plain to {} on a public path": public.count(True),
+    }
+    (first, number), *others = [(form, count) for form, count in counts.items() if count]
+    parts = [first.format(f"{number} peer{'s' * (number > 1)}"), *(form.format(count) for form, count in others)]
+    return "traffic is " + ", ".join(parts)
+
+
+@check(SETTLE_SECONDS)
+def modes(mesh: Mesh, step: Step) -> Iterator[str]:
+    """the capture shows plain pairs in IPIP where that passes, and no other pair; the status says the same"""
+    model, settings = mesh.model, mesh.world.settings() | mesh.switched
+    if "encrypt" in settings:
+        return
+    with closing(Capture(mesh.network.router)) as capture:
+        began = time.monotonic()
+        within(5, lambda: not mesh.traffic.silent(began), 0.2)
+        seen = [one for one in readable.sightings(mesh, capture.take()) if one.has_payload]
+    plain_ways = {one.way for one in seen}
+    in_ipip = {one.way for one in seen if one.packet.kind == "IPIP"}
+    other_carrier = mesh.world.direct or {"direct", "udp", "mode"} & set(settings)
+    for a, b in permutations(model.live(), 2):
+        # With prefer, plain text is the last resort after ESP and WireGuard.
+        if model.mode(a, b) and a + b in plain_ways and settings.get("wireguard") != "never":
+            yield f"{a} sends plain text to {b}"
+        stays_plain = not model.mode(a, b) and model.is_unfiltered(a, b) and settings.get("wireguard") != "always"
+        if stays_plain and a + b not in (plain_ways if other_carrier else in_ipip):
+            yield f"{a} sends no plain {'text' if other_carrier else 'IPIP'} to {b}"
+    for host in mesh.judged():
+        said = host.ask("/v1/status")[1].partition("\n")[0].rpartition("; ")[2]
+        if not host.node.release and said != (true := expected_summary(mesh, host, plain_ways)):
+            yield f"{host.name} says '{said}' in place of '{true}'"
+
+
+@check(30)
+def xfrm(mesh: Mesh, step: Step) -> Iterator[str]:
+    """a plain pair has no IPsec policy or state, and a host with only such pairs has none at all"""
+    model = mesh.model
+    for host in mesh.judged() if "encrypt" not in mesh.switched else []:
+        others = [name for name in model.nodes if name != host.name]
+        if plain_peers := [name for name in others if not model.mode(host.name, name)]:
+            listing = host.net.ip("xfrm policy list nosock", "xfrm state list nokeys")
+            if listing and plain_peers == others:
+                yield f"{host.name} has IPsec policies or states, but only plain pairs"
+            for peer in plain_peers:
+                if re.search(rf" {re.escape(mesh.network.address(peer))}\b", listing):
+                    yield f"{host.name} has an IPsec policy or state for {peer}"
+
+
+@check(30)
+def mtu(mesh: Mesh, step: Step) -> Iterator[str]:
+    """a new workload network leaves room for encryption, and a container keeps its MTU for life"""
+    settings = mesh.world.settings() | mesh.switched
+    # ESP around other carriers needs up to 8 bytes more, and without WireGuard a few bytes less.
+    tolerance = 8 if {"udp", "mode"} & set(settings) or settings.get("wireguard") == "never" else 0
+    for host in mesh.judged():
+        if (offered := int(host.workload_settings().get("MTU", 0))) != host.mtu:
+            yield f"{host.name} gives new containers the MTU {offered}, beside one with {host.mtu}"
+        fresh = mesh.world.site_mtu(host.node.site) - WORKLOAD_OVERHEAD
+        if not (host.node.release or host.node.upgraded) and abs(host.mtu - fresh) > tolerance:
+            yield f"the container of {host.name} has the MTU {host.mtu} in place of {fresh}"
+
+
 @check(SETTLE_SECONDS)
 def fragments(mesh: Mesh, step: Step) -> Iterator[str]:
     """full-size packets cause no fragments of outer packets"""
@@ -252,20 +328,29 @@ def loss(mesh: Mesh, step: Step) -> Iterator[str]:
             yield f"{flow.name} lost {len(lost)} from +{min(lost) - step.began:.1f} to +{max(lost) - step.began:.1f} s"
 
 
+def misrouted_sources(mesh: Mesh) -> set[str]:
+    """Until its fix, the operator's own rule leads the packets from a node IP to the router."""
+    return {mesh.network.address(name) for at, name, fix in mesh.fixes if at == mesh.step and "ip rule" in fix}
+
+
 @check()
 def plain(mesh: Mesh, step: Step) -> Iterator[str]:
-    """with encrypt=require, the underlay never sees payload or a plain tunnel packet"""
-    for packet in judged_packets(mesh, mesh.plain_tap.take() if mesh.plain_tap else []):
-        if MARK in packet.data or packet.kind in ("IPIP", "GRE", "sit", "UDP 5117"):
-            content = f" ({Packet(packet.data[20:])})" if packet.kind == "IPIP" else ""
-            yield f"{packet}{content}{' with payload' if MARK in packet.data else ''} at {step.event}"
+    """a pair that requires encryption never shows payload, a plain tunnel packet or an address of the overlay"""
+    if not mesh.capture:
+        return
+    ruled = misrouted_sources(mesh)
+    for one in readable.sightings(mesh, judged_packets(mesh, mesh.capture.take())):
+        excused = one.packet.ends[0] in ruled and readable.is_bare(one.packet) and not one.has_payload
+        if readable.is_forbidden(mesh.model, one) and not excused:
+            yield f"{one} at {step.event}"
+    if missed := mesh.capture.missed():
+        yield f"the capture has missed {missed} packets at {step.event}"
 
 
 @check()
 def leak(mesh: Mesh, step: Step) -> Iterator[str]:
     """no packet for the overlay, the LAN or a placeholder follows a default route, and no stranger gets payload"""
-    # Until its fix, the operator's own rule leads the packets from a node IP to the router.
-    ruled = {mesh.network.address(name) for at, name, fix in mesh.fixes if at == mesh.step and "ip rule" in fix}
+    ruled = misrouted_sources(mesh)
     for packet in judged_packets(mesh, mesh.router_tap.take(), to_lan=True):
         if packet.ends[0] in ruled:
             continue
@@ -307,9 +392,10 @@ def forgeries(mesh: Mesh, host: Host, peer: Host) -> Iterator[tuple[str, str]]:
     """What a stranger sends through a host: the source, and the container that must not get it."""
     # On a direct route, the packets of a peer look like those of a stranger.
     direct = mesh.switched.get("direct", "auto" if mesh.world.direct else "off") == "auto"
+    required = mesh.model.mode(host.name, peer.name) == Mode.REQUIRE and mesh.model.encrypts(host.name)
     for own, other in zip(host.subnets, peer.subnets, strict=False):
         yield str(own[9]), str(other[2])
-        if mesh.world.encrypt == "require" or not (direct or host.node.release):
+        if required or not (direct or host.node.release):
             yield str(other[9]), str(own[2])
         if not host.node.release:
             yield neighbour(mesh, host) if own.version == 4 else "2001:db8::9", str(own[2])
@@ -329,7 +415,7 @@ def intruder(mesh: Mesh, step: Step) -> Iterator[str]:
             sinks[host].bind(("::", INTRUDER_PORT))
         for host, peer in zip(hosts, hosts[1:] + hosts[:1], strict=True):
             for source, target in forgeries(mesh, host, peer) if peer is not host else []:
-                packet = datagram(source, target, INTRUDER_PORT, b"intruder")
+                packet = datagram(source, target, INTRUDER_PORT, INTRUSION)
                 mesh.network.strangers[host.node.site].send(mesh.network.mac(host.name), packet)
         # Later pings take the same ways.
         sent = time.monotonic()

@@ -565,7 +565,7 @@ class XfrmFlush(Event):
     """its IPsec keys are flushed"""
 
     def needs(self, model: Model) -> object:
-        return model.world.encrypt != "off"
+        return model.encrypts(self.a)
 
     def run(self, mesh: Mesh) -> None:
         mesh.hosts[self.a].net.ip("xfrm state flush")
@@ -854,7 +854,7 @@ class Upgrade(Restart):
         return model.nodes[self.a].release
 
     def change(self, model: Model) -> None:
-        model.nodes[self.a].release = ""
+        model.nodes[self.a].release, model.nodes[self.a].upgraded = "", True
 
 
 class Wipe(Event):
@@ -883,7 +883,7 @@ class Rekey(Event):
     harmless = True
 
     def needs(self, model: Model) -> object:
-        return model.world.encrypt != "off"
+        return model.encrypts(self.a)
 
     def run(self, mesh: Mesh) -> None:
         if not mesh.hosts[self.a].ask("/v1/rekey", "POST")[0]:

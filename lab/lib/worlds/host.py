@@ -219,19 +219,16 @@ class Host:
         subnets = [ip_network(settings[key]) for key in ("SUBNET", "IPV6_SUBNET") if key in settings]
         if self.subnets and self.subnets != subnets:
             raise Stop(f"{self.name} had the subnets {self.subnets}, and now has {subnets}")
-        mtu = int(settings["MTU"])
         if not self.box:
             self.box = Namespace()
+            self.mtu = mtu = int(settings["MTU"])
             self.net.ip(f"link add box up mtu {mtu} master mybr0 type veth peer name eth0 netns {self.box.path}")
             lines = ["link set lo up", f"link set eth0 up mtu {mtu}"]
             for subnet in subnets:
                 lines.append(f"addr add {subnet[2]}/{subnet.prefixlen} dev eth0")
                 lines.append(f"route add {subnet.supernet(new_prefix=0)} via {subnet[1]}")
             self.box.ip(*lines)
-        elif mtu != self.mtu:
-            self.net.ip(f"link set box mtu {mtu}")
-            self.box.ip(f"link set eth0 mtu {mtu}")
-        self.subnets, self.mtu = subnets, mtu
+        self.subnets = subnets
 
     def inventory(self) -> set[str]:
         """A line for each thing in the kernel that an agent could leave behind."""

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from .host import Host, flags
 from .model import Model
-from .network import FOR_THE_MESH, UNENCRYPTED, Network, Tap
+from .network import FOR_THE_MESH, Capture, Network, Tap
 from .system import Namespace, Stop, read, say, within
 from .traffic import Flow, Traffic
 from .world import World
@@ -35,7 +35,8 @@ class Mesh:
         self.signed = [f"--authority={self.authority}"] if world.grants else []
         self.granted = {"a"}  # the names that have had a grant
         self.overlay = f"{OVERLAY},{OVERLAY6}" if world.ipv6 else OVERLAY
-        self.plain_tap = Tap(self.network.router, UNENCRYPTED) if world.encrypt == "require" else None
+        self.capture = Capture(self.network.router) if world.encrypt in ("auto", "require") else None
+        self.subnet_owners: dict[str, str] = {}  # See readable.py.
         self.router_tap = Tap(self.network.router, FOR_THE_MESH, "site")
         self.booted_in = 0  # the last step in which a host has booted or joined
         self.scratch = Namespace()
@@ -66,7 +67,7 @@ class Mesh:
     def common_settings(self) -> dict[str, object]:
         return {
             "overlay-cidr": self.overlay,
-            "encrypt": self.world.encrypt,
+            "encrypt": self.world.encrypt != "auto" and self.world.encrypt,
             "direct": self.world.direct and "auto",
             # The model expects a relay for every pair without a path, even if the pair has never had one.
             "relay": "auto",
@@ -118,6 +119,8 @@ class Mesh:
         if settings:
             settings["private-network"] = self.hidden_network(host)
             settings["public-ip"] = host.name in self.world.private and "none"
+            # An invitation of the last release leaves out off, which is its default.
+            settings["encrypt"] = self.world.encrypt == "off" and inviter.node.release and "off"
         host.onlink("join", *flags(settings), text=self.invitation(inviter, host))
         host.key = self.model.rotations
         shutil.rmtree(host.backup, ignore_errors=True)

@@ -1,10 +1,19 @@
 """The mesh as the documentation describes it. Nothing here depends on the result of a run."""
 
 from dataclasses import dataclass
+from enum import IntEnum
 from itertools import combinations
 from string import ascii_lowercase
 
 from .world import World
+
+
+class Mode(IntEnum):
+    """Whether a pair encrypts. A higher value is stricter."""
+
+    PLAIN = 0
+    PREFER = 1
+    REQUIRE = 2
 
 
 @dataclass
@@ -13,6 +22,7 @@ class Node:
     site: str
     release: str = ""  # empty for the version under test
     ephemeral: bool = False
+    upgraded: bool = False  # It has run that release.
     on: bool = True
     member: bool = True
     missed: bool = False  # dead, and not forgotten
@@ -59,6 +69,39 @@ class Model:
 
     def at_home(self, name: str) -> bool:
         return self.nodes[name].site in self.world.homes
+
+    def is_public(self, a: str, b: str) -> bool:
+        """Whether either host has a public address on its NIC, or is reached by the other at a public address."""
+        world, sites = self.world, {self.nodes[name].site for name in (a, b)}
+        if sites - set(world.nat + world.homes + world.internal):
+            return True
+        return len(sites) > 1 and any(self.has_public_ip(name) or self.at_home(name) for name in (a, b))
+
+    def wish(self, name: str, public: bool) -> Mode:
+        """The least that the host asks of a public or of a private pair."""
+        node = self.nodes[name]
+        if self.world.encrypt != "auto":
+            return {"off": Mode.PLAIN, "prefer": Mode.PREFER, "require": Mode.REQUIRE}[self.world.encrypt]
+        # The default of the last release is off.
+        if node.release or not public:
+            return Mode.PLAIN
+        # An upgraded host soon requires encryption too, but a backup can take it back to the time before that.
+        return Mode.PREFER if node.upgraded else Mode.REQUIRE
+
+    def mode(self, a: str, b: str) -> Mode:
+        return max(self.wish(name, self.is_public(a, b)) for name in (a, b))
+
+    def encrypts(self, name: str) -> bool:
+        """Whether the host has IPsec to do with a live peer."""
+        unable = self.world.encrypt == "auto" and self.nodes[name].release
+        return not unable and any(self.mode(name, peer) for peer in self.live() if peer != name)
+
+    def is_unfiltered(self, a: str, b: str) -> bool:
+        """Whether the path between the two passes every protocol."""
+        sites = {self.nodes[name].site for name in (a, b)}
+        kind, _, site = self.filter.partition("@")
+        filtered = kind != "open" and (not site or site in sites)
+        return self.adjacent(a, b) and (len(sites) == 1 or not (filtered or self.at_home(a) or self.at_home(b)))
 
     def in_lan(self, name: str) -> bool:
         """Whether the node IP is in the offered LAN."""

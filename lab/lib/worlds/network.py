@@ -14,12 +14,15 @@ from .world import FILTERS
 
 PRIVATE = "172.31.0.0/16"
 NAT_GATEWAY = "203.0.113.254"
-ETH_P_ALL, ETH_P_IP, SO_ATTACH_FILTER, SO_RCVBUFFORCE = 3, 0x800, 26, 33
+ETH_P_ALL, ETH_P_IP, ETH_P_IPV6, SO_ATTACH_FILTER, SO_RCVBUFFORCE = 3, 0x800, 0x86DD, 26, 33
+SOL_PACKET, PACKET_STATISTICS = 263, 6
+ROUTER6 = "fe80::1"
 
 # Classic BPF: operation, steps to skip if true and if false, operand. It keeps most packets from the slow tester.
 Program = list[tuple[int, int, int, int]]
 LOAD_HALF, LOAD_BYTE, IF_EQUAL, IF_ANY_BIT, RETURN = 0x28, 0x30, 0x15, 0x45, 0x06
 SKIP, KEEP = (RETURN, 0, 0, 0), (RETURN, 0, 0, 256)
+PROTOCOL, PACKET_TYPE = 0xFFFFF000, 0xFFFFF004  # A load from these offsets yields what the kernel knows of a frame.
 
 
 def skip_if(load: int, offset: int, test: int, value: int) -> Program:
@@ -34,6 +37,15 @@ UNENCRYPTED = [
     *[step for offset in (20, 22) for port in (5114, 5118) for step in skip_if(LOAD_HALF, offset, IF_EQUAL, port)],
     KEEP,
 ]
+# All that a host sends, except ESP, WireGuard and gossip. IPv6 must be from or to fd50::/16, which has the overlay.
+SENT_UNENCRYPTED = [
+    *skip_if(LOAD_HALF, PACKET_TYPE, IF_EQUAL, socket.PACKET_OUTGOING),
+    (LOAD_HALF, 0, 0, PROTOCOL),
+    (IF_EQUAL, 0, 7, ETH_P_IPV6),
+    *[step for offset in (8, 24) for step in ((LOAD_HALF, 0, 0, offset), (IF_EQUAL, 0, 1, 0xFD50), KEEP)],
+    SKIP,
+    *UNENCRYPTED,
+]
 # To 10.50.0.0/16, which is the overlay, to a placeholder, or to 192.168.0.0/16, which has the LAN.
 FOR_THE_MESH = [
     (LOAD_HALF, 0, 0, 16),
@@ -45,16 +57,26 @@ CAFE = "198.18.99"
 
 @dataclass(frozen=True)
 class Packet:
-    """The beginning of an IPv4 packet."""
+    """The beginning of an IP packet."""
 
     data: bytes
+    mac: str = ""  # of its sender
+
+    @property
+    def is_ipv6(self) -> bool:
+        return self.data[0] >> 4 == 6
 
     @property
     def ends(self) -> tuple[str, str]:
+        if self.is_ipv6:
+            source, target = (socket.inet_ntop(socket.AF_INET6, self.data[at : at + 16]) for at in (8, 24))
+            return source, target
         return socket.inet_ntoa(self.data[12:16]), socket.inet_ntoa(self.data[16:20])
 
     @property
     def kind(self) -> str:
+        if self.is_ipv6:
+            return "ICMPv6" if self.data[6] == socket.IPPROTO_ICMPV6 else "IPv6"
         if self.data[9] == socket.IPPROTO_UDP:
             return f"UDP {int.from_bytes(self.data[22:24], 'big')}"
         return {1: "ICMP", 4: "IPIP", 6: "TCP", 41: "sit", 47: "GRE", 50: "ESP"}.get(self.data[9], "other")
@@ -87,6 +109,26 @@ class Tap:
         self.socket.close()
 
 
+class Capture(Tap):
+    """All that the hosts send without encryption, in both families and on any NIC towards the router."""
+
+    def __init__(self, router: Namespace) -> None:
+        super().__init__(router, SENT_UNENCRYPTED)
+        self.socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
+
+    def take(self) -> Iterator[Packet]:
+        with suppress(BlockingIOError):
+            while True:
+                data, (link, protocol, _, _, mac) = self.socket.recvfrom(256)
+                # A link has no name any more if its host has lost power since.
+                if (not link or link.startswith(("port", "pub"))) and protocol in (ETH_P_IP, ETH_P_IPV6):
+                    yield Packet(data, mac.hex(":"))
+
+    def missed(self) -> int:
+        """How many packets have found the buffer full since the last call."""
+        return int(struct.unpack("II", self.socket.getsockopt(SOL_PACKET, PACKET_STATISTICS, 8))[1])
+
+
 class Network:
     def __init__(self, model: Model) -> None:
         self.model, self.world = model, model.world
@@ -104,6 +146,7 @@ class Network:
             lines += [
                 f"link add site{site} up address 02:00:00:00:01:0{site} mtu {mtu} type bridge",
                 f"addr add {self.base(site)}.1/24 dev site{site} noprefixroute",
+                f"addr add {ROUTER6}/64 dev site{site}",
                 f"route add {self.base(site)}.0/24 dev site{site} mtu lock {min(mtu, int(self.world.transit or mtu))}",
             ]
         self.router.ip(*lines)
@@ -144,6 +187,8 @@ class Network:
         self.router.ip(*(f"link del {link}" for link in ("site-cafe", "to-gateway", "to-cafe", "cafe")))
 
     def base(self, site: str) -> str:
+        if site in self.world.internal:
+            return f"172.20.{site}"
         return ("172.31." if site in self.world.nat + self.world.homes else "198.18.") + site
 
     def address(self, name: str) -> str:
@@ -154,6 +199,12 @@ class Network:
         """Empty unless the host is behind 1:1 NAT."""
         node = self.model.nodes[name]
         return f"203.0.113.{node.number + node.public_changes % 8 * 30}" if self.model.has_public_ip(name) else ""
+
+    def possible_addresses(self, name: str) -> list[str]:
+        """All that events can give the host, on a NIC or by 1:1 NAT."""
+        node = self.model.nodes[name]
+        bases = [self.base(node.site), *(["203.0.113"] if self.model.has_public_ip(name) else [])]
+        return [f"{base}.{node.number + offset}" for base in bases for offset in (*range(0, 240, 30), 225)]
 
     def home_address(self, site: str) -> str:
         changes = sum(node.public_changes for node in self.model.nodes.values() if node.site == site)
@@ -168,6 +219,8 @@ class Network:
             "link set eth0 up gso_max_segs 1",
             f"addr replace {self.address(name)}/24 dev eth0",
             f"route replace default via {self.base(self.model.nodes[name].site)}.1",
+            # Without this route, no IPv6 packet of the overlay could go astray.
+            *([f"route replace ::/0 via {ROUTER6} dev eth0"] if self.world.ipv6 else []),
         ]
 
     def has_second_card(self, name: str) -> bool:

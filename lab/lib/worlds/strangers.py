@@ -9,6 +9,7 @@ from ipaddress import ip_address
 from .system import Namespace
 
 ETH_P_IP, ETH_P_IPV6 = 0x800, 0x86DD
+INTRUSION = b"intruder"  # the payload of a forged datagram
 
 
 def checksum(data: bytes) -> bytes:

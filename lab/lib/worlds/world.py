@@ -33,8 +33,11 @@ class World:
     transit: str = dimension("the MTU between the networks", 0.2, "1500 1420", form=r"\d{4}")
     icmp: str = dimension("whether the router sends ICMP errors", 0.25, "0", "1")
     loss: str = dimension("the percentage of packets that the router loses", 0.15, "1 3 5", form=r"\d\d?")
-    encrypt: str = dimension("the setting", 0.6, "prefer require require", "off")
+    encrypt: str = dimension("the setting; no host names auto", 0.5, "off off prefer require require", "auto")
     homes: str = dimension("the networks behind a home router", 0.5, "2 3 23 34 234", form="[2-9]+")
+    internal: str = dimension(
+        "the networks with private addresses and no NAT", 0.8, "1 1 2 12 12 13 23 34 123 1234", form="[1-9]+"
+    )
     ipv6: str = dimension("hosts have IPv6 subnets too", 0.6)
     net: str = dimension(
         "what the router drops, or only @NETWORK", 0.55, "noipip noesp tcpudp tcpudp@2", "open", FILTER_FORM
@@ -103,6 +106,9 @@ class World:
             "a home needs a network of its own, without the first host": set(self.homes) - set(self.sites)
             or set(self.homes) & {*self.nat, self.sites[0]},
             "homes and private hosts may lack a common helper": self.homes and self.private,
+            "an internal network has no NAT": set(self.internal) & set(self.nat + self.homes),
+            "a NAT gateway does not lead to an internal network": self.internal and self.private,
+            "homes need a first host with a public address": self.homes and self.sites[0] in self.internal,
             "accept-lans excludes direct": self.lan and self.direct,
             "onecard needs gateways in one network without NAT": self.onecard
             and (len({sites[name] for name in self.lan}) != 1 or sites[self.lan[0]] in self.nat + self.homes),
