@@ -104,7 +104,6 @@ public final class MeshApi implements Subsystem {
         this.otherKeys = otherKeys;
         this.roster = roster;
         this.settings = settings;
-
         this.defaults = defaults;
         this.refusals = new Refusals(
                 roster.name(),

@@ -112,7 +112,11 @@ public final class StatusPage {
                 parts.add(form.formatted(parts.isEmpty() ? count(number, "peer") : number));
             }
         };
-        add.accept(peers.size() - readable, "encrypted to %s");
+        long blocked = peers.stream()
+                .filter(one -> one.peer().requiresEncryption() && !one.isEncrypted())
+                .count();
+        add.accept(peers.size() - readable - blocked, "encrypted to %s");
+        add.accept(blocked, "blocked to %s");
         add.accept(readable - exposed, "plain to %s on the private network");
         add.accept(exposed, "plain to %s on a public path");
         return "traffic is " + String.join(", ", parts);

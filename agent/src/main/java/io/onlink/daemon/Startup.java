@@ -153,8 +153,9 @@ public record Startup(
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         EspSupport esp = EspSupport.check(config, linux, nodeIp);
         if (memory.facts().get(FactsFile.Fact.PUBLIC_PAIRS).isEmpty()) {
-            // An earlier run that has left IPsec policies did encrypt, even if its state directory is lost.
-            OwnEncryption.firstStart(memory.facts(), hadPeers(config, linux, register) && !esp.hasLeftovers());
+            OwnEncryption.firstStart(memory.facts(), isUpgrade(config, linux, memory.facts(), register, esp));
+            // An agent of 0.8.0 turns the offload off whenever it has keys.
+            esp.limitsOffload(esp.hasLeftovers());
         }
         UnreachablePrefixes unreachable =
                 core.add(new UnreachablePrefixes(config, links, disk, register, () -> NameServers.of(Path.of("/"))));
@@ -195,11 +196,20 @@ public record Startup(
         return startup;
     }
 
-    /** Returns whether an earlier run has had peers. Their routes show that even without a state directory. */
-    private static boolean hadPeers(Config config, LinuxKernel linux, HostRegister register) throws KernelException {
-        return !register.gone().isEmpty()
-                || !PeerCacheFile.read(config.stateDir()).isEmpty()
-                || !linux.dump().table().routes().isEmpty();
+    /**
+     * Returns whether an agent of 0.8.0 has had peers here, given that the file {@code facts} shows no later version.
+     * If that file is lost, any version may have run, so only routes without IPsec policies count.
+     */
+    private static boolean isUpgrade(
+            Config config, LinuxKernel linux, FactsFile facts, HostRegister register, EspSupport esp)
+            throws KernelException {
+        boolean hasRoutes = !linux.dump().table().routes().isEmpty();
+        if (facts.get(FactsFile.Fact.CARD).isEmpty()) {
+            return hasRoutes && !esp.hasLeftovers();
+        }
+        return hasRoutes
+                || !register.gone().isEmpty()
+                || !PeerCacheFile.read(config.stateDir()).isEmpty();
     }
 
     /** Reads the list of hosts that were removed from the mesh, and aborts the startup if this host is on that list. */

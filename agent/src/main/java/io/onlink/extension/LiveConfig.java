@@ -5,6 +5,7 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Holds the settings of a running agent. Only {@code encrypt} can change without a restart. It is thread-safe. */
@@ -41,10 +42,16 @@ public final class LiveConfig {
                         Config.Effective.variables(fixed.stream().filter(line -> !line.isFlag())));
     }
 
-    /** Takes the settings file's present values. Returns false, and changes nothing, if they need a restart. */
-    public synchronized boolean followFile() throws ConfigException {
+    /**
+     * Takes the settings file's present values. Returns false, and changes nothing, if they need a restart or are not
+     * {@code acceptable}. A default that would now be another one needs a restart too.
+     */
+    public synchronized boolean followFile(Predicate<Config> acceptable) throws ConfigException {
         Config next = reread();
-        if (!needsNoRestart(config, next)) {
+        boolean sameValues = Stream.of(Setting.values())
+                .allMatch(setting ->
+                        CHANGEABLE.contains(setting) || config.text(setting).equals(next.text(setting)));
+        if (!sameValues || !needsNoRestart(config, next) || !acceptable.test(next)) {
             return false;
         }
         config = next;

@@ -19,14 +19,19 @@ final class EncryptionTrial {
 
     private EncryptionTrial() {}
 
+    static boolean isNeeded(Config before, Config after) {
+        return (after.encrypt() == Config.Encrypt.AUTO || after.encrypt() == Config.Encrypt.REQUIRE)
+                && before.encrypt() != Config.Encrypt.REQUIRE
+                && before.differences(after).contains(Setting.ENCRYPT);
+    }
+
     /**
      * Runs the trial if the change needs one, and returns the risk that it has shown. The agent keeps the keys if there
      * is none, or if the change is forced.
      */
     static List<Risk> run(Config before, Config after, boolean force) {
         AgentClient agent = AgentClient.at(before.location());
-        boolean requires = after.encrypt() == Config.Encrypt.AUTO || after.encrypt() == Config.Encrypt.REQUIRE;
-        if (!requires || !before.differences(after).contains(Setting.ENCRYPT) || !agent.isRunning()) {
+        if (!isNeeded(before, after) || !agent.isRunning()) {
             return List.of();
         }
         int peers = agent.liveStatus().peers().size();

@@ -127,7 +127,6 @@ public final class InitCommand {
         host.nameNetwork();
         Config config = settings.check();
         checkOverlay(config);
-
         host.check(config);
         if (call.has(Options.GRANTS)) {
             // The grant has this name, whatever the host is called later.

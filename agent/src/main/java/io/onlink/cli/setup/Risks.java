@@ -138,7 +138,6 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 Risk.Kind.ROUTES,
                 !covers(after.lans(), before.lans()),
                 "peers would lose their way to a LAN of this host; let another host offer it first");
-
         add(
                 risks,
                 Risk.Kind.CARRIER,
@@ -163,7 +162,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
         add(
                 risks,
                 Risk.Kind.ENCRYPTION,
-                requires && !unable.isEmpty(),
+                requires && after.encrypt() == Config.Encrypt.REQUIRE && !unable.isEmpty(),
                 "encrypt=require would cut off " + Problem.some(unable)
                         + "; upgrade the agent there, or load the module xfrm_user");
         List<NodeName> outside = mesh.names(advert ->
@@ -241,8 +240,11 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
 
     /** A host loses nothing by following peers that all require encryption. */
     private boolean startsToRequire(Mesh mesh) {
-        return changes(Setting.ENCRYPT)
-                && after.encrypt() == Config.Encrypt.REQUIRE
+        boolean inPublic = after.encrypt() == Config.Encrypt.AUTO
+                && before.encrypt() != Config.Encrypt.REQUIRE
+                && mesh.peers.stream().anyMatch(advert -> advert.publicIp().crossesInternet());
+        return before.differences(after).contains(Setting.ENCRYPT)
+                && (after.encrypt() == Config.Encrypt.REQUIRE || inPublic)
                 && (mesh.peers.isEmpty()
                         || !mesh.off.isEmpty()
                         || !mesh.peers.stream().allMatch(Risks::requires));

@@ -323,6 +323,9 @@ public final class SetCommand {
                         before.nodeName() + ": " + setting.key() + (dryRun ? " would change from " : " changes from ")
                                 + value(before, after, setting) + " to " + value(after, before, setting)));
         if (dryRun) {
+            if (EncryptionTrial.isNeeded(before, after)) {
+                out.println("note: the real change first tries encryption with the peers, and refuses if that fails");
+            }
             change.firewall()
                     .ifPresent(firewall ->
                             out.println(firewall.name() + " would accept " + firewall.describe(Openings.of(after))));

@@ -74,8 +74,9 @@ final class SettingsSwitch {
 
     /** Opens what the old settings allow for, so that a trial of encryption does not fail at this host's firewall. */
     void openForEncryption() throws ExitException {
-        if (changesEncryption()) {
+        if (changesEncryption() && firewall.isPresent() && !firewall.get().isOpen(Openings.of(before))) {
             open(Openings.of(before));
+            out.println(firewall.get().name() + " now accepts ESP, also if the settings stay as they are");
         }
     }
 

@@ -107,6 +107,15 @@ public final class FactsFile {
         state.now(FILE, directory -> write(fact, values));
     }
 
+    /** Like {@link #keep}, but repeats a failed write. Only one fact may use this, because a write replaces the last. */
+    public synchronized void keepAndRetry(Fact fact, List<String> values) {
+        if (!get(fact).equals(values)) {
+            lines = with(lines, fact, values);
+            state.soon(FILE, directory -> write(fact, values));
+            state.hurry(FILE);
+        }
+    }
+
     /**
      * Stores the fact's values for the agent's next start, and waits for the disk. {@link #get} does not see the new
      * values; use {@link #keep} for that.

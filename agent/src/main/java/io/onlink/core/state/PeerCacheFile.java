@@ -2,6 +2,7 @@ package io.onlink.core.state;
 
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
 import java.nio.BufferUnderflowException;
@@ -9,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -74,7 +76,28 @@ public final class PeerCacheFile {
     public static List<Advertisement> read(Path directory) {
         return StateFile.VIEW
                 .readOrIgnore(directory, MAX_BYTES, PeerCacheFile::decode, "routes are added when a seed answers")
-                .orElse(List.of());
+                .orElse(List.of())
+                .stream()
+                .map(PeerCacheFile::withLostFeatures)
+                .toList();
+    }
+
+    /**
+     * An agent of 0.8.0 stores the advertisement of a newer peer without the features that it does not know. The peer
+     * would then seem to prefer encryption, and to have a smaller tunnel. Its real wish follows when it is heard.
+     */
+    private static Advertisement withLostFeatures(Advertisement advert) {
+        Set<Feature> features = advert.features();
+        if (!features.containsAll(List.of(Feature.BASELINE, Feature.ENCRYPT))
+                || features.contains(Feature.PLAIN_IN_PRIVATE)
+                || features.contains(Feature.PREFERS_ENCRYPTION)
+                || advert.run().version().startsWith("0.8.")) {
+            return advert;
+        }
+        Set<Feature> all = new HashSet<>(features);
+        all.addAll(features.contains(Feature.ENCRYPT_REQUIRED) ? Set.of() : Set.of(Feature.PLAIN_IN_PRIVATE));
+        all.addAll(features.contains(Feature.BRIDGE) ? Set.of(Feature.MTU_OF_BRIDGE) : Set.of());
+        return advert.featuring(all);
     }
 
     /** Returns the peers that the last run has saved; none, and no warning, if this user may not read the file. */

@@ -14,6 +14,7 @@ import io.onlink.core.route.plan.Way;
 import io.onlink.feature.carrier.CarrierKind.Needs;
 import io.onlink.linux.model.Neighbours;
 import io.onlink.linux.model.Via;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,10 @@ record Direct(Ipv4 source, Neighbours neighbours) implements Carrier {
 
     @Override
     public Optional<Way> to(Peer peer, PathFacts facts, PeerLinks links) {
-        if (!peer.features().contains(Feature.DIRECT) || facts.encrypted(peer.nodeIp())) {
+        // An agent of 0.8.0 that prefers encryption refuses direct packets from every peer that offers ESP.
+        boolean refuses = peer.features().contains(Feature.ENCRYPT)
+                && Collections.disjoint(peer.features(), Set.of(Feature.PLAIN_IN_PRIVATE, Feature.PREFERS_ENCRYPTION));
+        if (!peer.features().contains(Feature.DIRECT) || refuses || facts.encrypted(peer.nodeIp())) {
             return Optional.empty();
         }
         return neighbours.linkTo(peer.nodeIp()).map(link -> Way.of(this, peer.nodeIp(), Via.gateway(link, source)));

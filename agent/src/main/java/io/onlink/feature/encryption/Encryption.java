@@ -25,6 +25,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PairStatus.Kind;
+import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.encryption.ipsec.EspMessage;
 import io.onlink.feature.encryption.ipsec.EspReconciler;
@@ -235,14 +236,27 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     private synchronized void endUpgradeIfDue() {
         if (own.isUpgraded()
                 && knowsAllPeers
-                && unready(Config.Encrypt.AUTO).isEmpty()
-                && report.peers().stream()
-                        .allMatch(peer -> !peer.isPublic() || status(peer).kind() == Kind.ENCRYPTED)
-                && loop.gone.get().stream().noneMatch(host -> own.mayBePublic(host.nodeIp()))) {
+                && report.peers().stream().allMatch(peer -> !peer.isPublic() || isReady(peer))
+                && missingInPublic().isEmpty()) {
             own.endUpgrade();
             LOG.info("no public pair is unencrypted; from now on, this host requires encryption for such pairs");
             loop.passSoon.run();
         }
+    }
+
+    private List<NodeName> missingInPublic() {
+        return loop.gone.get().stream()
+                .filter(host -> own.mayBePublic(host.nodeIp()))
+                .map(KnownNode::name)
+                .toList();
+    }
+
+    /** Returns whether both ends encrypt, so that the pair can require that without a loss. */
+    private boolean isReady(Peer peer) {
+        PairStatus pair = status(peer);
+        return peer.mode() != PairMode.PLAIN
+                && pair.kind() == Kind.ENCRYPTED
+                && (pair.sendsEsp() || Math.abs(now() - pair.since()) >= WIREGUARD_SETTLES);
     }
 
     /** Returns the pairs that would lose packets if this host had that value now. */
@@ -250,12 +264,10 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
         Set<Feature> wish = OwnEncryption.wish(value);
         Map<Peer, PairStatus> unready = new LinkedHashMap<>();
         for (Peer peer : report.peers()) {
-            if (!peer.requiresEncryption() && PairMode.wish(wish, peer.isPublic()) == PairMode.REQUIRE) {
-                PairStatus pair = status(peer);
-                boolean settled = pair.sendsEsp() || Math.abs(now() - pair.since()) >= WIREGUARD_SETTLES;
-                if (peer.mode() == PairMode.PLAIN || pair.kind() != Kind.ENCRYPTED || !settled) {
-                    unready.put(peer, pair);
-                }
+            if (!peer.requiresEncryption()
+                    && PairMode.wish(wish, peer.isPublic()) == PairMode.REQUIRE
+                    && !isReady(peer)) {
+                unready.put(peer, status(peer));
             }
         }
         return unready;
@@ -332,6 +344,11 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     public void describe(NodeStatus.Builder to) {
         problems.current().forEach(to::problem);
         new EncryptionStatus(own.config(), support, own.isUpgraded()).describe(report.peers(), this::status, to);
+        List<NodeName> missing = own.isUpgraded() && knowsAllPeers ? missingInPublic() : List.of();
+        if (!missing.isEmpty()) {
+            to.problem(Code.ENCRYPT.note("since the upgrade, public pairs may fall back to plain text until these hosts"
+                    + " have returned or are forgotten: " + Problem.some(missing)));
+        }
     }
 
     @Override
@@ -381,6 +398,8 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     /** Removes all keys and policies, unless a route is left that needs them. */
     @Override
     public void leave(boolean clean) {
+        // The next mesh of this host is not the upgraded one.
+        own.endUpgrade();
         try {
             if (clean && thread != null) {
                 close();

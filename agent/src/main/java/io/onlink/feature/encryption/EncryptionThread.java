@@ -64,12 +64,10 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     private volatile boolean closed;
     private volatile long nextPass = System.nanoTime();
     private volatile Collection<String> links;
+    private volatile boolean knowsLinks;
 
     /** Whether the loop has read the links since the last pass here. They may be new. */
     private final AtomicBoolean linksRead = new AtomicBoolean();
-
-    /** Whether the links have their segmentation offload off. A run that has left keys may have turned it off. */
-    private boolean limited;
 
     /** Told what the thread does. */
     interface Listener {
@@ -94,7 +92,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
             throws KernelException, IOException {
         this.listener = listener;
         this.support = support;
-        this.limited = support.hasLeftovers();
+
         this.links = List.of(tunnel);
         try {
             Xfrm xfrm = resources.add(Xfrm.open());
@@ -145,6 +143,7 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
     /** Sets the names of the links that encapsulate. */
     void links(Collection<String> names) {
         links = names;
+        knowsLinks = true;
         linksRead.set(true);
     }
 
@@ -181,12 +180,13 @@ final class EncryptionThread implements EspReconciler.Network, AutoCloseable {
         listener.passed(result);
         // A key carries traffic one pass after it is installed, at the earliest.
         boolean needed = result.pairs().values().stream().anyMatch(PairStatus::hasKeys) && Segmentation.mayCorruptEsp();
-        if (needed != limited || (needed && linksRead.getAndSet(false))) {
-            limited = !needed; // a failure is repeated
+        boolean limited = support.limitsOffload();
+        // The offload of all links comes back together, so that waits until the loop has named them.
+        if (needed ? !limited || linksRead.getAndSet(false) : limited && knowsLinks) {
+            support.limitsOffload(!needed); // A failure is repeated.
             segments.offload(links, !needed);
-            limited = needed;
+            support.limitsOffload(needed);
         }
-        support.limitsOffload(limited);
     }
 
     @Override

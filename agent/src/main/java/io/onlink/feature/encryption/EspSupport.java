@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Knows what this host's kernel can do for IPsec. ESP is tested only when a pair needs it, because the test loads the
- * module esp4, which a private mesh does without. Only the loop's thread changes this object; any thread may read it.
+ * module esp4, which a private mesh does without. This class is thread-safe.
  */
 public final class EspSupport {
     private static final Logger LOG = LoggerFactory.getLogger(EspSupport.class);
@@ -74,6 +74,19 @@ public final class EspSupport {
         refuseUnable(config, wireGuard);
     }
 
+    /** Returns whether an agent with these settings would pass the checks of its start. */
+    boolean canStartWith(Config config) {
+        if (config.encrypt() == Config.Encrypt.REQUIRE) {
+            test();
+        }
+        try {
+            refuseUnable(config, wireGuard);
+            return true;
+        } catch (ExitException e) {
+            return false;
+        }
+    }
+
     private void refuseUnable(Config config, boolean hasWireGuard) throws ExitException {
         boolean required = config.encrypt() == Config.Encrypt.REQUIRE;
         if (obstacle.isPresent()
@@ -101,7 +114,7 @@ public final class EspSupport {
     }
 
     /** Tests ESP unless this run has done so. Returns whether the test has just failed. */
-    boolean test() {
+    synchronized boolean test() {
         if (tested) {
             return false;
         }
@@ -158,8 +171,8 @@ public final class EspSupport {
         return limitsOffload;
     }
 
-    /** Notes the state of that offload. The encryption thread calls this. */
-    void limitsOffload(boolean now) {
+    /** Notes whether encryption has turned that offload off, in this run or an earlier one. */
+    public void limitsOffload(boolean now) {
         limitsOffload = now;
     }
 

@@ -61,7 +61,7 @@ public final class OwnEncryption {
 
     /** Records, at the first start of this version, whether this host comes from an unencrypted mesh of 0.8.0. */
     public static void firstStart(FactsFile facts, boolean upgraded) {
-        facts.keep(Fact.PUBLIC_PAIRS, upgraded ? UPGRADED : ORDINARY);
+        facts.keepAndRetry(Fact.PUBLIC_PAIRS, upgraded ? UPGRADED : ORDINARY);
     }
 
     /** Returns the bits that express a value of the setting. */
@@ -76,7 +76,7 @@ public final class OwnEncryption {
 
     /** Returns the bits that express the wish of a host with these settings and this history. */
     public static Set<Feature> wish(Config config, FactsFile facts) {
-        return !config.isSet(Setting.ENCRYPT) && facts.get(Fact.PUBLIC_PAIRS).equals(UPGRADED)
+        return isUpgraded(config, facts)
                 ? EnumSet.of(Feature.PLAIN_IN_PRIVATE, Feature.PREFERS_ENCRYPTION)
                 : wish(config.encrypt());
     }
@@ -131,16 +131,21 @@ public final class OwnEncryption {
 
     /** Returns whether this host still tolerates unencrypted public pairs because of its upgrade. */
     boolean isUpgraded() {
-        return facts.get(Fact.PUBLIC_PAIRS).equals(UPGRADED);
+        return isUpgraded(config(), facts);
+    }
+
+    private static boolean isUpgraded(Config config, FactsFile facts) {
+        return facts.get(Fact.PUBLIC_PAIRS).equals(UPGRADED) && !config.isSet(Setting.ENCRYPT);
     }
 
     /** Makes this host require encryption for its public pairs from now on, also after a restart. */
     void endUpgrade() {
-        facts.keep(Fact.PUBLIC_PAIRS, ORDINARY);
+        facts.keepAndRetry(Fact.PUBLIC_PAIRS, ORDINARY);
     }
 
+    /** A weaker value leaves the upgrade open, so that its removal cuts nothing either. */
     private void endUpgradeIfNamed() {
-        if (config().isSet(Setting.ENCRYPT)) {
+        if (config().isSet(Setting.ENCRYPT) && PairMode.wish(wish(config().encrypt()), true) == PairMode.REQUIRE) {
             endUpgrade();
         }
     }
@@ -152,10 +157,10 @@ public final class OwnEncryption {
 
     /**
      * Takes the value of the settings file, and ends the trial. Returns false, and changes nothing, if the file has
-     * other changes, which need a restart.
+     * other changes, or a value with which the agent could not start again.
      */
     boolean followFile() throws ConfigException {
-        if (!settings.followFile()) {
+        if (!settings.followFile(esp::canStartWith)) {
             return false;
         }
         endUpgradeIfNamed();

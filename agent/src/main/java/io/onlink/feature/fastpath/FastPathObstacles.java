@@ -34,7 +34,6 @@ final class FastPathObstacles {
         if (!config.masquerade()) {
             return Optional.of(note("it needs the connection tracking of 'masquerade: true'"));
         }
-
         if (guardedByTc) {
             return Optional.of(note("it needs the packet guard of nftables, and this host's guard uses tc"));
         }

@@ -61,7 +61,6 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     private final Config config;
     private final TunnelSettings links;
-
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
     private final HostRegister register;
@@ -170,7 +169,12 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             subnets.removeIf(subnet -> subnet.isWithin(overlay));
         }
         lostLans.update(required ? Stream.empty() : known.lost().filter(dst -> !isInOverlay(dst)), peers, dump);
-        file.keep(subnets);
+        // Without the overlay's route, only this file keeps plain text off the default route after a power failure.
+        if (required && overlay.isEmpty()) {
+            file.keepNow(subnets);
+        } else {
+            file.keep(subnets);
+        }
         Set<Prefix> desired = new HashSet<>(subnets);
         desired.addAll(overlay);
         if (required && (config.overlayUnreachable() || !config.isSet(Setting.OVERLAY_UNREACHABLE))) {

@@ -48,7 +48,7 @@ public final class WorkloadMtu {
 
     /**
      * Returns whether a network with the MTU {@code found} may stay where a new one would get {@code fresh}. It may if
-     * it fits the unencrypted tunnel, unless it wastes more than a change of the carriers can explain.
+     * the difference is no more than encryption or a change of the carriers can explain.
      */
     public static boolean mayStay(int found, int fresh) {
         return Math.abs(found - fresh) <= Carriers.ENCRYPTION_ROOM;

@@ -45,7 +45,6 @@ public record WorkloadPage(
     static WorkloadPage after(Config config, Network network, PassReport report, Setup setup) {
         Status status = report.status();
         ReconcileResult result = Objects.requireNonNull(report.result());
-
         List<Link> links = result.dump().links();
         Optional<String> conflict = refusal(config, network, status).or(() -> NetworkCheck.subnetInUse(network, links));
         Stage stage = conflict.isPresent() ? Stage.CONFLICT : status.ready() ? Stage.READY : Stage.WAITING;

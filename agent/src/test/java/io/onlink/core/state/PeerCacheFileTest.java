@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Advertisements;
 import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.PairMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +16,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerCacheFileTest {
@@ -42,6 +47,21 @@ class PeerCacheFileTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(deep.resolve("view"))))
                 .isEqualTo("rw-------");
         assertThat(deep.resolve("view.new")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.9.0, PLAIN, true", "0.8.0, PREFER, false"})
+    void newerPeerThatTheLastReleaseHasStoredDoesNotSeemToPrefer(String version, PairMode wish, boolean ofBridge) {
+        Advertisement b = PEERS.get(0);
+        write(
+                directory,
+                List.of(Advertisements.of(b.name(), 1, 1, b.nodeIp(), 5114, b.subnets(), 1, version)
+                        .featuring(Set.of(Feature.BASELINE, Feature.KEY_EXCHANGE, Feature.ENCRYPT, Feature.BRIDGE))));
+
+        Set<Feature> read = PeerCacheFile.read(directory).get(0).features();
+
+        assertThat(PairMode.wish(read, false)).isEqualTo(wish);
+        assertThat(read.contains(Feature.MTU_OF_BRIDGE)).isEqualTo(ofBridge);
     }
 
     @Test

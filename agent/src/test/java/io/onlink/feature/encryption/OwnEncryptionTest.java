@@ -72,11 +72,24 @@ class OwnEncryptionTest {
     }
 
     @Test
-    void namedValueEndsTheUpgrade() throws Exception {
+    void onlyAStrictNamedValueEndsTheUpgrade() throws Exception {
         OwnEncryption.firstStart(facts(), true);
         assertThat(wishes(start("10.0.0.1", "encrypt: off"))).isEqualTo("PLAIN PLAIN");
+        assertThat(wishes(start("10.0.0.1", ""))).isEqualTo("PLAIN PREFER");
+
+        start("10.0.0.1", "encrypt: auto");
 
         assertThat(wishes(start("10.0.0.1", ""))).isEqualTo("PLAIN REQUIRE");
+    }
+
+    @Test
+    void runningAgentRefusesAValueThatWouldStopItsNextStart() throws Exception {
+        obstacle = NO_ESP;
+        OwnEncryption own = start("10.0.0.1", "");
+
+        write("encrypt: require");
+
+        assertThat(own.followFile()).isFalse();
     }
 
     @Test

@@ -38,7 +38,6 @@ public record Carriers(List<Carrier> list, Optional<OuterHeader> header, List<Ca
 
     /** Returns the ways that the enabled carriers offer to a peer for one address family, the best one first. */
     List<Way> ways(Peer peer, Family family, PathFacts facts, PeerLinks links) {
-
         List<Way> ways = new ArrayList<>(1);
         for (Carrier carrier : list) {
             Way way = carrier.format().families().contains(family)

@@ -26,6 +26,6 @@ public record EspPolicy(Selector selector, EspState template, boolean block) {
 
     /** Whether it is for the packets that test a new key. */
     boolean isTest() {
-        return selector.srcPort != 0;
+        return selector.srcPort != 0 && selector.dstPort != 0;
     }
 }

@@ -41,11 +41,13 @@ final class Policies {
     }
 
     private void carriersOut(EspState key, boolean block) {
+        // A packet from another address finds no state and is dropped. Links of an earlier run may have such a source.
+        Ipv4 source = required ? Ipv4.ANY : settings.self();
         for (Outer outer : Outer.ALL) {
-            // Only the tunnel has no fixed source. Its packets from another address find no state and are dropped.
-            Ipv4 source = required && outer.equals(Outer.IPIP) ? Ipv4.ANY : settings.self();
             all.add(new EspPolicy(new Selector(true, source, peer, outer.protocol(), 0, outer.port(), 0), key, block));
         }
+        // An ICMP error quotes the decrypted packet, and takes the policy of that packet's reverse flow.
+        all.add(new EspPolicy(new Selector(true, source, peer, UDP, Outer.FOU.port(), 0, 0), key, block));
     }
 
     /** These packets are accepted only if they were encrypted. */

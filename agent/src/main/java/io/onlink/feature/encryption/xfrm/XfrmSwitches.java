@@ -11,12 +11,14 @@ import java.util.stream.Stream;
 public final class XfrmSwitches {
     private XfrmSwitches() {}
 
-    /** Which of them is set for the link with the node IP, and what to do; empty if none is. */
+    /** Which of them is set for the link with the node IP or a default gateway, and what to do; empty if none is. */
     public static Optional<String> problem(Dump dump, Ipv4 nodeIp) {
         // The loopback link has both by default, and carries no packets of peers.
         Stream<String> underlay = dump.links().stream()
                 .filter(link -> link.addresses().stream()
-                        .anyMatch(address -> address.local().equals(nodeIp)))
+                                .anyMatch(address -> address.local().equals(nodeIp))
+                        || link.networks()
+                                .anyMatch(network -> dump.gateways().stream().anyMatch(network::contains)))
                 .map(Link::name)
                 .filter(name -> !name.equals("lo"));
         return Stream.concat(underlay, Stream.of("all"))

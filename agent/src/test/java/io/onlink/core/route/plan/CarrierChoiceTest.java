@@ -109,7 +109,7 @@ class CarrierChoiceTest {
     void pairThatPrefersEncryptionStaysDirectUntilItSendsEsp() throws Exception {
         inside(() -> {
             try (CarrierHost a = new CarrierHost(Namespace.TUNNEL).start("--direct auto --encrypt prefer")) {
-                a.peerFeatures.add(Feature.ENCRYPT);
+                a.peerFeatures.addAll(Set.of(Feature.ENCRYPT, Feature.PLAIN_IN_PRIVATE));
                 assertThat(a.probes("direct", Trial.PASSES).routes()).isEqualTo(DIRECT);
                 assertThat(a.start("--direct auto --encrypt require")
                                 .probes("direct", Trial.PASSES)

@@ -51,7 +51,7 @@ class ManyPairsTest implements EspReconciler.Network {
     void firstPassBlocksAllPeersAndTellsAFew() throws KernelException {
         assertThat(pass(0).nextPass()).isZero();
 
-        assertThat(kernel.policies).hasSize(8000);
+        assertThat(kernel.policies).hasSize(9000);
         assertThat(told).hasSize(EspReconciler.MAX_MESSAGES);
     }
 
@@ -90,7 +90,7 @@ class ManyPairsTest implements EspReconciler.Network {
         reconciler.changedByOthers();
         pass(20);
 
-        assertThat(kernel.policies).hasSize(8000);
+        assertThat(kernel.policies).hasSize(9000);
     }
 
     @Test
@@ -99,7 +99,7 @@ class ManyPairsTest implements EspReconciler.Network {
         kernel.flush();
         pass(30_000);
 
-        assertThat(kernel.policies).hasSize(8000);
+        assertThat(kernel.policies).hasSize(9000);
     }
 
     @Override
