@@ -191,7 +191,7 @@ def is_policy_for_sending(message: bytes) -> bool:
 
 
 def encryption() -> None:
-    """A prefers encryption all the time, and C begins to prefer it."""
+    """C begins to prefer encryption, and A follows its wish."""
     outward, inward = Udp(BOX_A, BOX_C, (A,)), Udp(BOX_C, BOX_A, (A,))
     with plain_cards(A), C.capture() as wire:
         outward.fast()
