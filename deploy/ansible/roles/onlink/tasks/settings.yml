@@ -1,4 +1,4 @@
-# The command refuses an unsafe change with the status 1. It then names the steps that come first, such as encrypt=prefer.
+# The command refuses an unsafe change with the status 1. It then names the steps that come first, such as "unset key".
 - name: Change the settings where that is safe
   ansible.builtin.command:
     argv: "{{ ['onlink'] + onlink_change + onlink_set_flags }}"
@@ -27,7 +27,7 @@
   check_mode: false
   changed_when: onlink_first.rc == 0
 
-# The hosts need a moment to exchange their keys. With --check, the first steps were not taken.
+# A host needs a moment to hear of the changes on the others. With --check, the first steps were not taken.
 - name: Change the remaining settings
   ansible.builtin.command:
     argv: "{{ ['onlink'] + onlink_change + onlink_set_flags }}"
