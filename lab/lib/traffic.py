@@ -4,9 +4,11 @@ traffic.py ping HERTZ NAMESPACE,ADDRESS...         pings until SIGTERM; prints S
 traffic.py reach BYTES NAMESPACE,ADDRESS...        one ping of that size each, without fragments; fails if one has no answer in 5 s
 traffic.py transfer FROM TO ADDRESS MEGABYTES      sends a known text over TCP; prints Mbit/s
 traffic.py stream FROM TO ADDRESS                  the same slowly, on one connection until SIGTERM; prints the bytes
+traffic.py echo FROM TO ADDRESS BYTES              UDP datagrams in packets of that size until SIGTERM; prints SENT LOST
 traffic.py inject FROM TO CARRIER NODE_IP SRC DST  sends 10 unencrypted tunnel packets; prints how many arrive
 """
 
+import contextlib
 import ctypes
 import math
 import os
@@ -153,6 +155,43 @@ def transfer(sender: str, receiver: str, address: str, megabytes: str) -> None:
     print(round(received * 8 / 1e6 / (time.monotonic() - start)))
 
 
+def echo(sender: str, receiver: str, address: str, size: str) -> None:
+    """Sends up to 100 numbered datagrams a second. A datagram is lost unless the receiver's copy returns."""
+    server = socket_in(receiver, family(address), socket.SOCK_DGRAM)
+    server.bind((address, 0))
+    client = socket_in(sender, family(address), socket.SOCK_DGRAM)
+    for one in server, client:
+        one.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
+    payload = int(size) - (48 if family(address) == socket.AF_INET6 else 28)
+    answered: set[int] = set()
+    stop: list[bool] = []
+    signal.signal(signal.SIGTERM, lambda *_: stop.append(True))
+
+    def send(one: socket.socket, data: bytes, to: tuple[str, int]) -> None:
+        with contextlib.suppress(OSError):
+            one.sendto(data, socket.MSG_DONTWAIT, to)
+
+    def receive(seconds: float) -> None:
+        until = time.monotonic() + seconds
+        while ready := select.select([server, client], [], [], max(0, until - time.monotonic()))[0]:
+            if server in ready:
+                send(server, *server.recvfrom(payload))
+            if client in ready:
+                answered.add(int(client.recv(payload)))
+
+    print("started", flush=True)
+    times: list[float] = []
+    while not (stop and times):
+        send(client, str(len(times)).encode().ljust(payload), server.getsockname())
+        times.append(time.time())
+        receive(0.01)
+    receive(1)
+    print(len(times), len(times) - len(answered))
+    if lost := [sent for number, sent in enumerate(times) if number not in answered]:
+        when = datetime.fromtimestamp(lost[0], UTC).isoformat(timespec="milliseconds")
+        print(f"   {address}: the first lost datagram was sent at {when}", file=sys.stderr)
+
+
 def inject(sender: str, receiver: str, carrier: str, node_ip: str, source: str, destination: str) -> None:
     ipv6 = family(source) == socket.AF_INET6
     addresses = b"".join(socket.inet_pton(family(source), address) for address in (source, destination))
@@ -186,6 +225,7 @@ COMMANDS: dict[str, Callable[..., None]] = {
     "reach": reach,
     "transfer": transfer,
     "stream": stream,
+    "echo": echo,
     "inject": inject,
 }
 COMMANDS[sys.argv[1]](*sys.argv[2:])
