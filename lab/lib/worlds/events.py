@@ -856,6 +856,16 @@ class Upgrade(Restart):
     def change(self, model: Model) -> None:
         model.nodes[self.a].release, model.nodes[self.a].upgraded = "", True
 
+    def run(self, mesh: Mesh) -> None:
+        host = mesh.hosts[self.a]
+        host.stop()
+        if mesh.capture and mesh.world.encrypt == "auto":
+            # The last release has probed the plain tunnels until now. Its payload counts, and all of its successor.
+            mac = mesh.network.mac(self.a)
+            mesh.capture.discard(lambda packet: packet.mac == mac and MARK not in packet.data)
+        host.upgraded_since_boot = True
+        host.start()
+
 
 class Wipe(Event):
     """its agent restarts without its state directory"""

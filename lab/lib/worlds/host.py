@@ -49,6 +49,7 @@ class Host:
         self.key = self.backup_key = 0  # the number of rotations that the disk has seen
         self.at_boot: set[str] = set()
         self.wiped = False
+        self.upgraded_since_boot = False
         self.log_judged = 0  # characters
 
     @property
@@ -56,7 +57,7 @@ class Host:
         return os.environ["OLD_LAUNCHER" if self.node.release else "ONLINK"]
 
     def power_on(self) -> None:
-        self.net, self.wiped = Namespace(), False
+        self.net, self.wiped, self.upgraded_since_boot = Namespace(), False, False
         strict = {"": [], "1": ["all", "default"], "tunl0": ["tunl0"]}[self.world.strict]
         self.net.sysctl({f"ipv4/conf/{link}/rp_filter": int(link in strict) for link in ("all", "default", *strict)})
         self.net.sysctl({f"bridge/bridge-nf-call-{ip}tables": self.world.brnetfilter or 0 for ip in ("ip", "ip6")})
@@ -252,10 +253,13 @@ class Host:
             self.net.ip("rule del pref 100", "rule del to 10.50.0.0/16", "route flush table 101", "link del pub")
         if self.node.stock:
             self.net.nft("delete table ip filter")
-        self.onlink("cleanup")
+        said = self.onlink("cleanup")
         now = self.inventory()
         changes = [f"left {line}" for line in now - self.at_boot] + [f"took {line}" for line in self.at_boot - now]
         self.at_boot = now
+        # The last release turns forwarding on as any other program does, so this version leaves it on, and says that.
+        if self.upgraded_since_boot and "kept: forwarding" in said:
+            changes = [one for one in changes if not re.search(r"sysctl \S+(forward|accept_redirects|accept_ra )", one)]
         # Only the state directory says which links and sysctls the agent has changed.
         excused = r"sysctl|mybr0|tunl0@\w+ +\w+$"
         return sorted(line for line in changes if not (self.wiped and re.search(excused, line)))

@@ -3,7 +3,7 @@
 import ctypes
 import socket
 import struct
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
@@ -113,10 +113,17 @@ class Capture(Tap):
     """All that the hosts send without encryption, in both families and on any NIC towards the router."""
 
     def __init__(self, router: Namespace) -> None:
+        self.earlier: list[Packet] = []
         super().__init__(router, SENT_UNENCRYPTED)
         self.socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
 
+    def discard(self, unwanted: Callable[[Packet], bool]) -> None:
+        """Forgets these packets among those that have come so far."""
+        self.earlier = [packet for packet in self.take() if not unwanted(packet)]
+
     def take(self) -> Iterator[Packet]:
+        earlier, self.earlier = self.earlier, []
+        yield from earlier
         with suppress(BlockingIOError):
             while True:
                 data, (link, protocol, _, _, mac) = self.socket.recvfrom(256)
