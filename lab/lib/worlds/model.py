@@ -126,6 +126,9 @@ class Model:
     def inviters(self, name: str) -> list[str]:
         public = [other for other in self.neighbours(name) if not (other in self.world.private or self.at_home(other))]
         nodes = [self.nodes[other] for other in public]
+        # docs/nat.md: a host learns of its NAT from a member with a public address.
+        if self.nodes[name].site in self.world.nat + self.world.homes:
+            nodes = [node for node in nodes if node.site not in self.world.internal]
         return [node.name for node in nodes if not (node.stopped or node.ephemeral)]
 
     def relays(self, a: str, b: str) -> list[str]:

@@ -108,7 +108,7 @@ class World:
             "homes and private hosts may lack a common helper": self.homes and self.private,
             "an internal network has no NAT": set(self.internal) & set(self.nat + self.homes),
             "a NAT gateway does not lead to an internal network": self.internal and self.private,
-            "homes need a first host with a public address": self.homes and self.sites[0] in self.internal,
+            "NAT needs a first host with a public address": self.nat + self.homes and self.sites[0] in self.internal,
             "accept-lans excludes direct": self.lan and self.direct,
             "onecard needs gateways in one network without NAT": self.onecard
             and (len({sites[name] for name in self.lan}) != 1 or sites[self.lan[0]] in self.nat + self.homes),
