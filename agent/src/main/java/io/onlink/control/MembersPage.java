@@ -122,7 +122,7 @@ final class MembersPage {
                     "no",
                     unable,
                     "require is not safe: it would cut off " + Problem.some(unable)
-                            + "; upgrade the agent there, or load the module xfrm_user");
+                            + "; upgrade Onlink there, or load xfrm_user");
         }
         List<String> plain = names(
                 survey,

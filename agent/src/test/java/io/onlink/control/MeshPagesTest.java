@@ -115,7 +115,7 @@ class MeshPagesTest {
 
                 differs   encrypt: off on h4; prefer on h1, h2, h3, h5, h6
                 differs   mesh keys: bb,aa on h2; aa on h1, h3
-                encrypt   require is not safe: it would cut off h4; upgrade the agent there, or load the module xfrm_user
+                encrypt   require is not safe: it would cut off h4; upgrade Onlink there, or load xfrm_user
                 """);
     }
 
@@ -158,7 +158,7 @@ class MeshPagesTest {
         assertThat(MembersPage.text(mesh(usual, host(2, noEsp, prefer, 0, ""))))
                 .contains("prefer:0/2", "some traffic of h2 is not encrypted; to encrypt all traffic, run");
         assertThat(MembersPage.text(mesh(usual, host(2, Set.of(Feature.WIREGUARD), prefer, 0, ""))))
-                .contains("it would cut off h2; upgrade the agent there, or load the module xfrm_user");
+                .contains("it would cut off h2; upgrade Onlink there, or load xfrm_user");
     }
 
     @Test

@@ -163,8 +163,7 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 risks,
                 Risk.Kind.ENCRYPTION,
                 requires && after.encrypt() == Config.Encrypt.REQUIRE && !unable.isEmpty(),
-                "encrypt=require would cut off " + Problem.some(unable)
-                        + "; upgrade the agent there, or load the module xfrm_user");
+                "encrypt=require would cut off " + Problem.some(unable) + "; upgrade Onlink there, or load xfrm_user");
         List<NodeName> outside = mesh.names(advert ->
                 advert.subnets().stream().anyMatch(subnet -> accepts(before, subnet) && !accepts(after, subnet))
                         || advert.attachment().lans().stream()

@@ -35,14 +35,16 @@ public enum PairMode {
 
     /**
      * Returns whether the traffic of two hosts may cross the internet. It may if the address on either NIC is public,
-     * or either address at which the hosts reach each other.
+     * or either address at which the hosts reach each other. It also may if one host names a private network and the
+     * other is outside it, because that network may be behind NAT.
      */
     public static boolean isPublic(Advertisement one, Advertisement other) {
         boolean near = one.attachment().site().isNear(other.attachment().site());
         return one.privateIp().crossesInternet()
                 || other.privateIp().crossesInternet()
                 || (!near
-                        && (one.publicIp().crossesInternet() || other.publicIp().crossesInternet()));
+                        && (one.attachment().site().facesInternet()
+                                || other.attachment().site().facesInternet()));
     }
 
     public PairMode orStricter(PairMode other) {

@@ -28,6 +28,12 @@ public record Site(String network, Optional<Nat> nat) {
         }
     }
 
+    /** Returns whether packets for a node outside this site may leave through NAT towards the internet. */
+    public boolean facesInternet() {
+        return !network.isEmpty()
+                || nat.filter(addresses -> addresses.publicIp.crossesInternet()).isPresent();
+    }
+
     /** Returns {@code advert} with its node IP set to the address at which a node at this site reaches the sender. */
     public Advertisement localize(Advertisement advert) {
         Site other = advert.attachment().site();

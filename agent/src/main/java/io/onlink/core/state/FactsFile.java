@@ -107,7 +107,7 @@ public final class FactsFile {
         state.now(FILE, directory -> write(fact, values));
     }
 
-    /** Like {@link #keep}, but repeats a failed write. Only one fact may use this, because a write replaces the last. */
+    /** Like {@link #keep}, but repeats a failed write. Only one fact may use this: a write replaces the last. */
     public synchronized void keepAndRetry(Fact fact, List<String> values) {
         if (!get(fact).equals(values)) {
             lines = with(lines, fact, values);

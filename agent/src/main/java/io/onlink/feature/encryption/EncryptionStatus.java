@@ -42,7 +42,7 @@ record EncryptionStatus(Config config, EspSupport support, boolean upgraded) {
                 config.text(Setting.ENCRYPT) + ": " + encrypted + " of " + peers.size() + " peers encrypted, "
                         + Xfrm.droppedUnencrypted() + " unencrypted packets dropped"
                         + (upgraded
-                                ? "; since the upgrade, public pairs may fall back to plain text until all are encrypted"
+                                ? "; since the upgrade, public pairs may use plain text until all are encrypted"
                                 : ""));
         support.problems().forEach(to::problem);
         if (support.limitsOffload() && plain > 0) {

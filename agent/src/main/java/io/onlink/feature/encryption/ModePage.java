@@ -16,7 +16,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Serves the pages with which {@code onlink set} tries a value of {@code encrypt}, and applies it without a restart. */
+/** Serves the pages with which {@code onlink set} tries a value of {@code encrypt}, and applies it at once. */
 public final class ModePage {
     private static final Response STARTING = Response.text(503, "the agent is starting");
 

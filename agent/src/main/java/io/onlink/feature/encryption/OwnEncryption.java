@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the setting {@code encrypt} into the feature bits from which both ends of a pair compute their {@link PairMode}.
+ * Turns the setting {@code encrypt} into the feature bits from which both ends compute their {@link PairMode}.
  * The bits can change during a run. This class is thread-safe.
  *
  * <p>Two things make the bits differ from the setting. A host that was upgraded from 0.8.0 only prefers encryption for
@@ -109,16 +109,12 @@ public final class OwnEncryption {
     }
 
     private boolean hasOnlyPublicPairs() {
-        return esp.nodeIp().crossesInternet() || (site.network().isEmpty() && hasPublicAddress());
-    }
-
-    private boolean hasPublicAddress() {
-        return site.nat().map(Site.Nat::publicIp).orElse(esp.nodeIp()).crossesInternet();
+        return esp.nodeIp().crossesInternet() || (site.network().isEmpty() && site.facesInternet());
     }
 
     /** Returns whether the pair with a host of which only the node IP is known may be public. */
     boolean mayBePublic(Ipv4 peer) {
-        return peer.crossesInternet() || esp.nodeIp().crossesInternet() || hasPublicAddress();
+        return peer.crossesInternet() || esp.nodeIp().crossesInternet() || site.facesInternet();
     }
 
     public EspSupport esp() {

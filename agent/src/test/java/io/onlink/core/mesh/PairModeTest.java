@@ -30,13 +30,15 @@ class PairModeTest {
             "10.0.0.%d 203.0.113.%<d",
             "10.0.0.%d 203.0.113.%<d vpc",
             "10.0.0.%d 10.1.0.%<d",
+            "10.0.0.%d - vpc",
             "198.51.100.%d 203.0.113.%<d vpc");
 
     private static Advertisement host(String site, Set<Feature> features) {
         String[] words = site.split(" ", -1);
         Ipv4 nic = Ipv4.parse(words[0]);
-        Optional<Site.Nat> nat =
-                words.length > 1 ? Optional.of(new Site.Nat(nic, Ipv4.parse(words[1]))) : Optional.empty();
+        Optional<Site.Nat> nat = words.length > 1 && !words[1].equals("-")
+                ? Optional.of(new Site.Nat(nic, Ipv4.parse(words[1])))
+                : Optional.empty();
         return Advertisements.of(new NodeName("h"), 1, 1, nic, 5114, List.of(), 1, "test")
                 .featuring(features)
                 .attached(new Attachment(List.of(), 0, 0, 0, new Site(words.length > 2 ? words[2] : "", nat)));
@@ -78,6 +80,8 @@ class PairModeTest {
             AUTO    | 10.0.0.1 203.0.113.1     | AUTO   | 10.0.0.2                 | REQUIRE
             AUTO    | 10.0.0.1 203.0.113.1 vpc | AUTO   | 10.0.0.2 203.0.113.2 vpc | PLAIN
             AUTO    | 10.0.0.1 203.0.113.1 vpc | AUTO   | 10.0.0.2 203.0.113.2 lan | REQUIRE
+            AUTO    | 10.0.0.1 - vpc           | AUTO   | 172.16.0.2               | REQUIRE
+            AUTO    | 10.0.0.1 - vpc           | AUTO   | 10.0.0.2 203.0.113.2 vpc | PLAIN
             PREFER  | 10.0.0.1                 | OFF    | 10.0.0.2                 | PREFER
             REQUIRE | 10.0.0.1                 | AUTO   | 10.0.0.2                 | REQUIRE
             OFF     | 198.51.100.1             | OFF    | 198.51.100.2             | PLAIN

@@ -334,7 +334,7 @@ final class Pair {
         return mode != PairMode.PLAIN && settings.features().contains(Feature.ENCRYPT);
     }
 
-    /** A required pair never stops, because the peer may have heard of a change first, or may still send with its key. */
+    /** A required pair never stops, because its peer may have heard of a change first. It would block itself. */
     private boolean stopping() {
         Side theirs = channel.theirs();
         return !required() && (!willing() || (theirs != null && !theirs.willing()) || blocked);

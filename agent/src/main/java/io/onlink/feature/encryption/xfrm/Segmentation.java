@@ -57,7 +57,7 @@ public final class Segmentation implements AutoCloseable {
         return mayCorruptEsp(Path.of("/sys/module"));
     }
 
-    /** Built-in code leaves no trace in /sys. But esp4_offload needs esp4, so it is not built in if esp4 is a module. */
+    /** Built-in code leaves no trace in /sys. But esp4_offload needs esp4, so it is a module if esp4 is one. */
     static boolean mayCorruptEsp(Path modules) {
         return Files.exists(modules.resolve("esp4_offload")) || !Files.exists(modules.resolve("esp4/initstate"));
     }

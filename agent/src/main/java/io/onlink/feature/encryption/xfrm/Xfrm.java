@@ -79,7 +79,8 @@ public final class Xfrm implements EspKernel, AutoCloseable {
                             ? e
                             : new KernelException(
                                     "this kernel has no ESP with AES-GCM (" + e.errno()
-                                            + "); run 'modprobe -a xfrm_user esp4 gcm seqiv', or set encrypt to off on all hosts."
+                                            + "); run 'modprobe -a xfrm_user esp4 gcm seqiv',"
+                                            + " or set encrypt to off on all hosts."
                                             + " If a file in /etc/modprobe.d blocks esp4 because of a security hole, update the kernel before you remove it",
                                     e.errno()));
         }
@@ -162,8 +163,9 @@ public final class Xfrm implements EspKernel, AutoCloseable {
     }
 
     /**
-     * Several policies of each peer match any local address. By default the kernel does not hash such policies, and before Linux 6.12 it
-     * walks all of them to add one (xfrm_policy_insert_inexact_list in net/xfrm/xfrm_policy.c). The thresholds change no match.
+     * Several policies of each peer match any local address. By default the kernel does not hash such policies, and
+     * before Linux 6.12 it walks all of them to add one (xfrm_policy_insert_inexact_list in net/xfrm/xfrm_policy.c).
+     * The thresholds change no match.
      */
     @Override
     public void expect(int peers) {
