@@ -108,7 +108,8 @@ public final class Node {
 
     /** Adds this host's links and offers to the first advertisement, so that a restart does not withdraw them. */
     void observe(Dump dump, UnaryOperator<Attachment> offers) {
-        self = self.attached(offers.apply(settings.attachment(dump)));
+        Attachment ofLinks = settings.attachment(dump);
+        self = self.offering(ofLinks, offers.apply(ofLinks));
     }
 
     /** Returns the first advertisement of this run. */

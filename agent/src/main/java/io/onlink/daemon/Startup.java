@@ -361,9 +361,7 @@ public record Startup(
                                 encryption.features(),
                                 PathSettings.features(config, subnets),
                                 config.ephemeral() ? Set.of(Feature.EPHEMERAL) : Set.<Feature>of(),
-                                config.bridge().isPresent()
-                                        ? Set.of(Feature.BRIDGE, Feature.MTU_OF_BRIDGE)
-                                        : Set.<Feature>of(),
+                                config.bridge().isPresent() ? Set.of(Feature.BRIDGE) : Set.<Feature>of(),
                                 config.dns() ? Set.of(Feature.DNS) : Set.<Feature>of())
                         .flatMap(Set::stream)
                         .collect(Collectors.toSet()),

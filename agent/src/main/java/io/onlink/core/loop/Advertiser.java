@@ -47,10 +47,14 @@ final class Advertiser {
 
     /** Updates this host's advertisement with the MTU and LANs found in {@code dump}, and the features' offers. */
     void follow(Dump dump) {
-        if (claim.feature(context.additions().features().apply(claim.now().features()))) {
+        Attachment ofLinks = settings.attachment(dump);
+        Advertisement next =
+                claim.now().offering(ofLinks, context.additions().offers().apply(ofLinks));
+        boolean changed = claim.feature(context.additions().features().apply(next.features()));
+        changed |= claim.attach(next.attachment());
+        if (changed) {
             context.membership().advertise(claim.now());
         }
-        attach(context.additions().offers().apply(settings.attachment(dump)));
     }
 
     /** Replaces what this host advertises about its MTU, ports and offers, and gossips it if it has changed. */

@@ -4,6 +4,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKey;
 import io.onlink.core.mesh.grant.GrantToken;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -147,6 +148,14 @@ public record Advertisement(NodeName name, Run run, Claim claim, Capabilities ca
 
     public Advertisement attached(Attachment now) {
         return new Advertisement(name, run, claim, new Capabilities(features(), now));
+    }
+
+    /** Returns a copy with the attachment {@code offered}, which the features have made of {@code ofLinks}. */
+    public Advertisement offering(Attachment ofLinks, Attachment offered) {
+        Set<Feature> all = new HashSet<>(features());
+        all.remove(Feature.MTU_OF_BRIDGE);
+        all.addAll(offered.mtu() < ofLinks.mtu() ? Set.of(Feature.MTU_OF_BRIDGE) : Set.of());
+        return new Advertisement(name, run, claim, new Capabilities(all, offered));
     }
 
     public Advertisement featuring(Set<Feature> now) {

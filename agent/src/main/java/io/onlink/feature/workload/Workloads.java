@@ -7,6 +7,7 @@ import io.onlink.base.thread.Job;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Trigger;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Carriers;
@@ -72,6 +73,7 @@ public final class Workloads implements Subsystem {
     /** Destinations that have got a route, and whose packets may have taken the default route until then. */
     private final Set<Prefix> newRoutes = ConcurrentHashMap.newKeySet();
 
+    private volatile boolean encryptsAllPairs;
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
     private volatile @Nullable NetworkCheck bridge;
@@ -99,6 +101,7 @@ public final class Workloads implements Subsystem {
             Notes notes,
             Runnable mtuChanged,
             History history) {
+        this.encryptsAllPairs = config.encryptsAllPairs(links.nodeIp());
         this.carriers = carriers;
         this.mtuChanged = mtuChanged;
         this.mtu =
@@ -120,9 +123,10 @@ public final class Workloads implements Subsystem {
         return mtu.get(fresh);
     }
 
+    /** Peers that encrypt leave room for that themselves, and an agent of 0.8.0 would subtract it a second time. */
     @Override
     public Attachment offer(Attachment attachment) {
-        if (config.bridge().isEmpty() || attachment.mtu() == 0) {
+        if (encryptsAllPairs || config.bridge().isEmpty() || attachment.mtu() == 0) {
             return attachment;
         }
         return attachment.takingIpv6Upto(
@@ -154,6 +158,7 @@ public final class Workloads implements Subsystem {
             lastPass = report;
             noteNewRoutes(result);
             noteNewBridge(result);
+            notePairs(result.view().peers());
             news.set(true);
             // The first routes come first.
             boolean joining =
@@ -172,6 +177,13 @@ public final class Workloads implements Subsystem {
                     && !add.route().dst().isWithin(closed)) {
                 newRoutes.add(add.route().dst());
             }
+        }
+    }
+
+    private void notePairs(List<Peer> peers) {
+        if (!peers.isEmpty() && peers.stream().allMatch(Peer::wantsEsp) != encryptsAllPairs) {
+            encryptsAllPairs = !encryptsAllPairs;
+            mtuChanged.run();
         }
     }
 
