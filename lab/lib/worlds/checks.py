@@ -200,7 +200,7 @@ def modes(mesh: Mesh, step: Step) -> Iterator[str]:
     model, settings = mesh.model, mesh.world.settings() | mesh.switched
     if "encrypt" in settings:
         return
-    with closing(Capture(mesh.network.router)) as capture:
+    with closing(Capture(mesh.network.router, frames=4096)) as capture:
         began = time.monotonic()
         within(5, lambda: not mesh.traffic.silent(began), 0.2)
         seen = [one for one in readable.sightings(mesh, capture.take()) if one.has_payload]

@@ -1,6 +1,7 @@
 """The underlay: a switch for each site, one router between them, a LAN, a cafe, and taps that see all their packets."""
 
 import ctypes
+import mmap
 import socket
 import struct
 from collections.abc import Callable, Iterator
@@ -15,7 +16,9 @@ from .world import FILTERS
 PRIVATE = "172.31.0.0/16"
 NAT_GATEWAY = "203.0.113.254"
 ETH_P_ALL, ETH_P_IP, ETH_P_IPV6, SO_ATTACH_FILTER, SO_RCVBUFFORCE = 3, 0x800, 0x86DD, 26, 33
-SOL_PACKET, PACKET_STATISTICS = 263, 6
+SOL_PACKET, PACKET_RX_RING, PACKET_STATISTICS, PACKET_VERSION, TPACKET_V2, TP_STATUS_USER = 263, 5, 6, 10, 1, 1
+# linux/if_packet.h: status, captured length and offset of tpacket2_hdr; protocol, link and sender of sockaddr_ll.
+FRAME, FRAME_BYTES = struct.Struct("=I4xI2xH16x2xHi4x6s"), 512
 ROUTER6 = "fe80::1"
 
 # Classic BPF: operation, steps to skip if true and if false, operand. It keeps most packets from the slow tester.
@@ -85,15 +88,19 @@ class Packet:
         return f"{self.kind} {'>'.join(self.ends)}"
 
 
+def filtered_socket(router: Namespace, program: Program) -> socket.socket:
+    """A packet socket on all links of the router."""
+    opened = router.open(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_ALL))
+    code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in program))
+    opened.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", len(program), ctypes.addressof(code)))
+    return opened
+
+
 class Tap:
     def __init__(self, router: Namespace, program: Program, links: str = "port") -> None:
         """The links of the hosts' cables begin with "port". Those on which the router itself receives begin with "site"."""
         self.links = links
-        self.socket = router.open(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(ETH_P_ALL))
-        code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *step) for step in program))
-        self.socket.setsockopt(
-            socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", len(program), ctypes.addressof(code))
-        )
+        self.socket = filtered_socket(router, program)
         self.socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 8 << 20)
         list(self.take())  # These came before the filter.
 
@@ -110,12 +117,20 @@ class Tap:
 
 
 class Capture(Tap):
-    """All that the hosts send without encryption, in both families and on any NIC towards the router."""
+    """All that the hosts send without encryption, in both families and on any NIC towards the router.
 
-    def __init__(self, router: Namespace) -> None:
+    It copies each packet into a ring. A queue would share the packet's memory with the receiving host, which may write
+    an Ethernet header over the tunnel's header.
+    """
+
+    def __init__(self, router: Namespace, frames: int = 1 << 17) -> None:
+        self.router = router
         self.earlier: list[Packet] = []
-        super().__init__(router, SENT_UNENCRYPTED)
-        self.socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
+        self.socket = filtered_socket(router, SENT_UNENCRYPTED)
+        size = frames * FRAME_BYTES
+        self.socket.setsockopt(SOL_PACKET, PACKET_VERSION, TPACKET_V2)
+        self.socket.setsockopt(SOL_PACKET, PACKET_RX_RING, struct.pack("4I", 4096, size // 4096, FRAME_BYTES, frames))
+        self.ring, self.position = mmap.mmap(self.socket.fileno(), size), 0
 
     def discard(self, unwanted: Callable[[Packet], bool]) -> None:
         """Forgets these packets among those that have come so far."""
@@ -124,16 +139,26 @@ class Capture(Tap):
     def take(self) -> Iterator[Packet]:
         earlier, self.earlier = self.earlier, []
         yield from earlier
-        with suppress(BlockingIOError):
-            while True:
-                data, (link, protocol, _, _, mac) = self.socket.recvfrom(256)
-                # A link has no name any more if its host has lost power since.
-                if (not link or link.startswith(("port", "pub"))) and protocol in (ETH_P_IP, ETH_P_IPV6):
-                    yield Packet(data, mac.hex(":"))
+        # The other links are listed, because the link of a host that has lost power no longer exists.
+        with self.router.entered():
+            others = {index for index, name in socket.if_nameindex() if not name.startswith(("port", "pub"))}
+        while True:
+            at = self.position
+            status, length, start, protocol, link, mac = FRAME.unpack_from(self.ring, at)
+            if not status & TP_STATUS_USER:
+                return
+            data = self.ring[at + start : at + start + length]
+            self.ring[at : at + 4], self.position = bytes(4), (at + FRAME_BYTES) % len(self.ring)
+            if link not in others and socket.ntohs(protocol) in (ETH_P_IP, ETH_P_IPV6):
+                yield Packet(data, mac.hex(":"))
 
     def missed(self) -> int:
-        """How many packets have found the buffer full since the last call."""
+        """How many packets have found the ring full since the last call."""
         return int(struct.unpack("II", self.socket.getsockopt(SOL_PACKET, PACKET_STATISTICS, 8))[1])
+
+    def close(self) -> None:
+        self.ring.close()
+        super().close()
 
 
 class Network:
