@@ -71,11 +71,11 @@ class Model:
         return self.nodes[name].site in self.world.homes
 
     def is_public(self, a: str, b: str) -> bool:
-        """Whether either host has a public address on its NIC, or is reached by the other at a public address."""
+        """Whether either host has a public address on its NIC, or NAT lies between the two."""
         world, sites = self.world, {self.nodes[name].site for name in (a, b)}
         if sites - set(world.nat + world.homes + world.internal):
             return True
-        return len(sites) > 1 and any(self.has_public_ip(name) or self.at_home(name) for name in (a, b))
+        return len(sites) > 1 and not sites.isdisjoint(world.nat + world.homes)
 
     def wish(self, name: str, public: bool) -> Mode:
         """The least that the host asks of a public or of a private pair."""
