@@ -45,7 +45,9 @@ def possible(mesh: Mesh) -> Iterator[Knock]:
     gateways = [host for host in mesh.live() if host.name in mesh.world.lan]
     for a, b in permutations(mesh.live(), 2):
         targets = list(ends(b, itself=mesh.world.firewall not in ("stateful", "firewalld")))
-        if gateways[:1] == [b] and a not in gateways and set(gateways) <= set(ruled):
+        # A host in the LAN reaches it without a gateway, so no rule applies.
+        is_outside = a not in gateways and not mesh.model.in_lan(a.name)
+        if gateways[:1] == [b] and is_outside and set(gateways) <= set(ruled):
             targets.append((mesh.network.lan, End("", mesh.network.lan_machine)))
         for (net, sender), (far_net, receiver), protocol, port in product(ends(a), targets, KINDS, RULED_PORTS):
             if (":" in sender.address) == (":" in receiver.address):
