@@ -77,7 +77,7 @@ final class CarrierChoice {
         int linkMtu = link == null ? 0 : link.mtu();
         int common = family == Family.IPV6 ? commonMtu(peer, tunnelMtu) : tunnelMtu;
         int carried = Carriers.mtu(way.carrier(), common, encrypted);
-        int bridge = family == Family.IPV6 ? bridgeMtu(peer, common) : Integer.MAX_VALUE;
+        int bridge = family == Family.IPV6 ? bridgeMtu(peer, common, links) : Integer.MAX_VALUE;
         int max = Math.min(linkMtu, Math.max(family.minMtu(), Math.min(carried, bridge)));
         int measured = facts.mtu(peer, family, way.via().link())
                 .orElseGet(() -> installed
@@ -96,14 +96,16 @@ final class CarrierChoice {
     }
 
     /**
-     * Returns the largest IPv6 packet that the peer's bridge takes. With br_netfilter, this host reassembles a
-     * workload's fragments and cuts them to the route's MTU, so path MTU discovery cannot make them fit that bridge.
+     * Returns the largest IPv6 packet that the bridges of both hosts take. With br_netfilter, this host reassembles a
+     * workload's fragments and cuts them to the route's MTU, so path MTU discovery cannot make them any smaller.
      */
-    private int bridgeMtu(Peer peer, int commonMtu) {
+    private int bridgeMtu(Peer peer, int commonMtu, Map<String, Link> links) {
+        Link bridge = links.get(settings.bridge());
+        int own = bridge == null ? Integer.MAX_VALUE : bridge.mtu();
         if (peer.tunnelMtu() > 0 && peer.features().contains(Feature.MTU_OF_BRIDGE)) {
-            return peer.tunnelMtu() - Attachment.GRE_HEADER;
+            return Math.min(own, peer.tunnelMtu() - Attachment.GRE_HEADER);
         }
-        return settings.bridge().isEmpty() ? Integer.MAX_VALUE : carriers.smallestMtu(commonMtu, peer.wantsEsp());
+        return settings.bridge().isEmpty() ? own : Math.min(own, carriers.smallestMtu(commonMtu, peer.wantsEsp()));
     }
 
     /**
