@@ -227,7 +227,7 @@ final class Pair {
 
     /** Rules 2 and 4. */
     private void chooseSendingKey(Side theirs) {
-        if (candidate != null && exists(candidate.out) && testedHere() && testedThere() && !leavesForVti()) {
+        if (candidate != null && exists(candidate.out) && testedHere() && testedThere()) {
             active = candidate.out;
             blocked = false;
         } else if (testing() && channel.knows(side()) && channel.answeredPolls() >= TESTS) {
@@ -337,12 +337,7 @@ final class Pair {
     /** A required pair never stops, because its peer may have heard of a change first. It would block itself. */
     private boolean stopping() {
         Side theirs = channel.theirs();
-        return !required() && (!willing() || (theirs != null && !theirs.willing()) || blocked || leavesForVti());
-    }
-
-    /** The tunnel has no key until the routes are on the vti link, so a pair that only prefers stops by rule 4 first. */
-    private boolean leavesForVti() {
-        return !required() && active != null && !active.tunnel() && usesVti();
+        return !required() && (!willing() || (theirs != null && !theirs.willing()) || blocked);
     }
 
     private boolean required() {

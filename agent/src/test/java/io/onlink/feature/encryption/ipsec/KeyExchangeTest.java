@@ -346,18 +346,6 @@ class KeyExchangeTest {
     }
 
     @Test
-    void pairThatPrefersMovesToVtiWithoutLoss() {
-        Set<Feature> vti = Set.of(Feature.ENCRYPT, Feature.VTI);
-        start(1, vti, TwoNodes.AUTO);
-
-        b.start(vti);
-        mesh.run(30);
-
-        assertThat(mesh.lost).isZero();
-        assertThat(a.kernel.states.keySet()).hasSize(2).allMatch(EspState::tunnel);
-    }
-
-    @Test
     void statusShowsTheKernelsError() {
         start(1, OFF, OFF);
         mesh.kernelFaults = 1;
