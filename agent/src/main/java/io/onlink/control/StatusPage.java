@@ -101,7 +101,10 @@ public final class StatusPage {
         long exposed = peers.stream()
                 .filter(one -> one.isReadable() && one.peer().isPublic())
                 .count();
-        if (readable == 0) {
+        long blocked = peers.stream()
+                .filter(one -> one.peer().requiresEncryption() && !one.isEncrypted())
+                .count();
+        if (readable == 0 && blocked < peers.size()) {
             return "traffic is encrypted";
         } else if (readable == peers.size() && exposed == 0) {
             return "traffic is not encrypted";
@@ -112,9 +115,6 @@ public final class StatusPage {
                 parts.add(form.formatted(parts.isEmpty() ? count(number, "peer") : number));
             }
         };
-        long blocked = peers.stream()
-                .filter(one -> one.peer().requiresEncryption() && !one.isEncrypted())
-                .count();
         add.accept(peers.size() - readable - blocked, "encrypted to %s");
         add.accept(blocked, "blocked to %s");
         add.accept(readable - exposed, "plain to %s on the private network");

@@ -150,7 +150,7 @@ class StatusPagesTest {
         status.problem(Code.NOT_ENCRYPTED.error("ESP does not pass").about(b));
         status.problem(ESP_DROPPED);
         assertThat(StatusPage.text(build())).isEqualTo("""
-                status    1 problem: a (192.0.2.1, 10.42.1.0/24) reaches 0 of 1 peer; traffic is encrypted
+                status    1 problem: a (192.0.2.1, 10.42.1.0/24) reaches 0 of 1 peer; traffic is blocked to 1 peer
                 problem   a rule drops ESP
                 fix       to allow this: nft insert rule ip f i ip protocol 50 accept
                 peer      b  192.0.2.2  10.42.2.0/24
