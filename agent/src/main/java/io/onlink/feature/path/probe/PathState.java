@@ -268,9 +268,9 @@ final class PathState {
     /**
      * Raises the MTU of this IPv6 path when that of the IPv4 path to the same host has risen. A search cannot find
      * that out, because a GRE tunnel without Don't Fragment refuses IPv6 packets above the MTU of their route
-     * ({@code tnl_update_pmtu} in {@code net/ipv4/ip_tunnel.c}).
+     * ({@code tnl_update_pmtu} in {@code net/ipv4/ip_tunnel.c}). If the MTU of IPv4 has fallen, a full-size probe follows at once.
      */
-    void raiseLike(PathState ipv4, long now) {
+    void follow(PathState ipv4, long now) {
         if (isBusy() || !isMtuKnown() || !ipv4.isSettled() || !target.sharesUnderlay(ipv4.target)) {
             return;
         }
@@ -278,6 +278,8 @@ final class PathState {
         int carried = Math.min(tunnelMtu, ipv4.mtu - headers);
         if (carried > mtu && carried > mtuLikeIpv4) {
             limitMtu(carried, ipv4.mtuSource, now);
+        } else if (carried < mtu && carried < mtuLikeIpv4) {
+            request(now);
         }
         mtuLikeIpv4 = carried;
     }
@@ -497,7 +499,7 @@ final class PathState {
         }
     }
 
-    /** After a raise, the route keeps its former MTU until the next pass. See {@link #raiseLike}. */
+    /** After a raise, the route keeps its former MTU until the next pass. See {@link #follow}. */
     private boolean isRefusedByOwnRoute(int reported) {
         return isMtuKnown() && reported == target.hop().peer().mtu();
     }

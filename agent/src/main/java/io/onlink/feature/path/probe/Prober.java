@@ -302,7 +302,7 @@ public final class Prober {
     private void update(PathState path, long now) {
         PathState beside = ipv4 == null ? null : ipv4.byName.get(path.target().name());
         if (beside != null) {
-            path.raiseLike(beside, now);
+            path.follow(beside, now);
         }
         if (path.isBusy()) {
             busy.add(path);

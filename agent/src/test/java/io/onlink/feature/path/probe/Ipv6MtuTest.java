@@ -2,10 +2,13 @@ package io.onlink.feature.path.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.inet.Ipv4;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +70,26 @@ class Ipv6MtuTest {
             ipv4.run(STEP);
         }
         assertThat(ipv4.routeMtu(1, 2)).isEqualTo(1300);
+    }
+
+    @Test
+    void lowerMtuOfIpv4CausesAProbe() {
+        FakeNetwork many4 = FakeNetwork.settled(8, 1);
+        FakeNetwork many6 = FakeNetwork.settled(8, 2);
+        many6.prober(1).learnFrom(many4.prober(1));
+        Set<Ipv4> all =
+                IntStream.rangeClosed(2, 8).mapToObj(FakeNetwork::nodeIp).collect(Collectors.toSet());
+        for (int peer = 2; peer <= 8; peer++) {
+            many4.limitMtu(1, peer, 1300);
+            many6.limitMtu(1, peer, 1300);
+        }
+        for (int second = 0; second < 40; second++) {
+            many4.prober(1).traffic(new Flows(all, Set.of()), many4.now);
+            many4.run(Duration.ofSeconds(1));
+            many6.run(Duration.ofSeconds(1));
+        }
+        assertThat(IntStream.rangeClosed(2, 8).map(peer -> many6.routeMtu(1, peer)))
+                .containsOnly(1300);
     }
 
     @Test
