@@ -4,6 +4,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Route;
 
 /**
  * Kernel state that must be in place before a route to a peer may exist, such as IPsec policies or the packet guard.
@@ -28,6 +29,11 @@ public interface Protection {
      * routes, and takes the protections in reverse order.
      */
     default void narrow(Plan plan) throws KernelException {}
+
+    /** Returns whether this route needs this protection and cannot get it. Such a route is not kept after a start. */
+    default boolean cannotCover(Route route) {
+        return false;
+    }
 
     /** Returns whether this protection's rules relay packets for the peer that has this tunnel address. */
     default boolean forwardsFor(Ip address) {

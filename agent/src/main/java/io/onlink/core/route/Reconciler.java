@@ -180,7 +180,7 @@ public final class Reconciler {
     public List<Failure> withdraw() throws KernelException {
         Pass pass = new Pass(PathFacts.NONE, OptionalLong.empty());
         Dump dump = pass.dump;
-        List<Change> changes = new ArrayList<>(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
+        List<Change> changes = new ArrayList<>(RouteDiff.between(dump.table(), Table.EMPTY, route -> true));
         changes.addAll(DevicePlan.deleteAll(dump));
         dump.link(settings.tunnel())
                 .map(Link::ownAddresses)
@@ -328,7 +328,8 @@ public final class Reconciler {
 
         /** Adds, replaces and deletes routes. Returns Onlink's routes that stay although they are not desired. */
         List<Route> writeRoutes(Table desired, Predicate<Prefix> mayDelete) throws KernelException {
-            apply(RouteDiff.between(dump.table(), desired, mayDelete));
+            Predicate<Route> leaks = route -> protections.stream().anyMatch(one -> one.cannotCover(route));
+            apply(RouteDiff.between(dump.table(), desired, route -> mayDelete.test(route.dst()) || leaks.test(route)));
             return leftOver(desired);
         }
 

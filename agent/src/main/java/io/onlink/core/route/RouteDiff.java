@@ -23,9 +23,9 @@ public final class RouteDiff {
      * Returns the changes that turn the installed routes into the desired ones, additions before deletions. A nexthop
      * object is added before the routes that use it, and deleted after them.
      *
-     * @param mayDelete says which undesired destinations may lose their routes and nexthop objects
+     * @param mayDelete says which routes to undesired destinations may be deleted with their nexthop objects
      */
-    public static List<Change> between(Table installed, Table desired, Predicate<Prefix> mayDelete) {
+    public static List<Change> between(Table installed, Table desired, Predicate<Route> mayDelete) {
         Map<Long, Nexthop> unusedNexthops = new LinkedHashMap<>();
         installed.nexthops().forEach(nexthop -> unusedNexthops.put(nexthop.id(), nexthop));
         List<Change> changes = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class RouteDiff {
             }
         }
         for (Route route : addAndReplace(installed, desired, changes)) {
-            if (mayDelete.test(route.dst())) {
+            if (mayDelete.test(route)) {
                 changes.add(new Change.DeleteRoute(route));
             } else {
                 unusedNexthops.remove(route.nexthop());

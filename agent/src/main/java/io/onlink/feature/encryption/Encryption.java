@@ -35,6 +35,8 @@ import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Outer;
+import io.onlink.linux.model.Route;
+import io.onlink.linux.model.Via;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
@@ -171,6 +173,16 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
         return plan.kept().routes().stream()
                 .anyMatch(route ->
                         route.gateway().crossesInternet() || links.nodeIp().crossesInternet());
+    }
+
+    /** The policies match only tunnel packets, and WireGuard needs none. */
+    @Override
+    public boolean cannotCover(Route route) {
+        boolean isPublic = route.gateway().crossesInternet() || links.nodeIp().crossesInternet();
+        boolean hidden = Set.of(Device.WIREGUARD_LINK, Device.RELAY_LINK)
+                        .contains(route.via().link())
+                || (support.hasPolicies() && route.via().form() != Via.Form.GATEWAY);
+        return !hidden && PairMode.wish(own.features(), isPublic) == PairMode.REQUIRE;
     }
 
     @Override

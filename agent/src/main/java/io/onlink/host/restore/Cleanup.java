@@ -106,7 +106,7 @@ public class Cleanup {
     /** Cleans up, prints what it did, and returns the exit status. */
     public int run() throws KernelException {
         Dump dump = kernel.dump();
-        apply(RouteDiff.between(dump.table(), Table.EMPTY, dst -> true));
+        apply(RouteDiff.between(dump.table(), Table.EMPTY, route -> true));
         List<Change> unreachable = UnreachableRoutes.deleteAll(dump);
         apply(DevicePlan.deleteAll(dump));
         done.stream()

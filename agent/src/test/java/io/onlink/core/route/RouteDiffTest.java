@@ -24,7 +24,8 @@ class RouteDiffTest {
     }
 
     private static List<String> changes(String installed, String desired, Predicate<Prefix> mayDelete) {
-        return RouteDiff.between(Tables.of(installed), Tables.of(desired), mayDelete).stream()
+        return RouteDiff.between(Tables.of(installed), Tables.of(desired), route -> mayDelete.test(route.dst()))
+                .stream()
                 .map(Change::toString)
                 .toList();
     }
