@@ -352,6 +352,15 @@ public final class AgentClient {
         return new Printout(accepted(get(page)));
     }
 
+    /** Like {@link #page}, but an agent that cannot answer yet counts as unavailable, so that a caller tries again. */
+    public Printout pageIfStarted(String page) throws ExitException {
+        Reply reply = get(page);
+        if (reply.status() == UNAVAILABLE) {
+            throw ExitException.unavailable(refusal(reply));
+        }
+        return new Printout(accepted(reply));
+    }
+
     public Printout post(String page) throws ExitException {
         return new Printout(accepted(ask("POST", page)));
     }

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 public record WorkloadClient(AgentClient agent) {
     /** Returns the workloads' network, or throws if the agent refuses this runtime. Ignores the agent's script. */
     public Network network(ContainerRuntime runtime) throws ExitException {
-        var unused = agent.page("/v1/network/" + runtime.label());
+        var unused = agent.pageIfStarted("/v1/network/" + runtime.label());
         return network();
     }
 
