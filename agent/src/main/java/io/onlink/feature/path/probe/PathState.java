@@ -268,7 +268,8 @@ final class PathState {
     /**
      * Raises the MTU of this IPv6 path when that of the IPv4 path to the same host has risen. A search cannot find
      * that out, because a GRE tunnel without Don't Fragment refuses IPv6 packets above the MTU of their route
-     * ({@code tnl_update_pmtu} in {@code net/ipv4/ip_tunnel.c}). If the MTU of IPv4 has fallen, a full-size probe follows at once.
+     * ({@code tnl_update_pmtu} in {@code net/ipv4/ip_tunnel.c}).
+     * If the MTU of IPv4 has fallen, a full-size probe follows at once.
      */
     void follow(PathState ipv4, long now) {
         if (isBusy() || !isMtuKnown() || !ipv4.isSettled() || !target.sharesUnderlay(ipv4.target)) {
