@@ -139,7 +139,7 @@ class Capture(Tap):
     def take(self) -> Iterator[Packet]:
         earlier, self.earlier = self.earlier, []
         yield from earlier
-        # The other links are listed, because the link of a host that has lost power no longer exists.
+        # This lists the links to ignore, because a packet may be from a link that vanished when its host lost power.
         with self.router.entered():
             others = {index for index, name in socket.if_nameindex() if not name.startswith(("port", "pub"))}
         while True:

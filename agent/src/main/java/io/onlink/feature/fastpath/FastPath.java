@@ -138,9 +138,9 @@ public final class FastPath implements Subsystem, Protection {
                             leases,
                             tunnel,
                             bridge,
-                            card -> FastPathObstacles.ofLinks(
+                            nic -> FastPathObstacles.ofLinks(
                                     config,
-                                    card,
+                                    nic,
                                     release,
                                     offload -> offload.isOff(tunnel)
                                             && !(offload == Offloads.SEGMENTATION

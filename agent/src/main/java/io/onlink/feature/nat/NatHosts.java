@@ -54,11 +54,9 @@ public final class NatHosts implements Subsystem {
     }
 
     private void sendTests(Ipv4 to) {
+        boolean mustEncrypt = PairMode.wish(self.features(), true) == PairMode.REQUIRE;
         try {
-            TestPackets.send(
-                    self.nodeIp(),
-                    to,
-                    Optional.of(tunnel).filter(any -> PairMode.wish(self.features(), true) != PairMode.REQUIRE));
+            TestPackets.send(self.nodeIp(), to, mustEncrypt ? Optional.empty() : Optional.of(tunnel));
         } catch (KernelException e) {
             LOG.warn("cannot test the NAT of the new host at {}: {}", to, e.text());
         }
