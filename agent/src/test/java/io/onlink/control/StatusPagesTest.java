@@ -190,7 +190,8 @@ class StatusPagesTest {
     void verdictSaysWhichTrafficIsEncrypted() {
         status = node("prefer");
         status.encryption(
-                peer("b", "ipip+esp", PathVerdict.OK), new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, true));
+                peer("b", "ipip+esp", PathVerdict.OK),
+                new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, PairStatus.Keys.TRANSPORT));
         assertThat(verdict()).endsWith("reaches 1 of 1 peer; traffic is encrypted");
         peer("c", "ipip", PathVerdict.NOT_PROBED);
         assertThat(verdict())
@@ -217,7 +218,8 @@ class StatusPagesTest {
     @Test
     void jsonHasSelfProblemsPeersAndLines() {
         status.encryption(
-                peer("b", "gre+esp", PathVerdict.OK), new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, true));
+                peer("b", "gre+esp", PathVerdict.OK),
+                new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, PairStatus.Keys.TRANSPORT));
         status.problem(Code.FORWARDING.error("a \"b\"\n\u001b c").run("run", "true"));
         assertThat(StatusJson.status(build()).replace('"', '\''))
                 .startsWith("{'ready':true,"

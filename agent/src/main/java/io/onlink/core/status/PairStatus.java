@@ -10,9 +10,9 @@ import java.util.Locale;
  * @param since when the encryption began, in seconds since 1970; 0 if it is not encrypted. An agent that has restarted
  *     knows only when the key that it found in use was installed, and gives that time
  * @param sendsEsp whether packets to the peer leave as ESP
- * @param hasKeys whether the kernel has a key for sending, in use or not
+ * @param keys the IPsec keys that the kernel has for sending, in use or not
  */
-public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp, boolean hasKeys) {
+public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp, Keys keys) {
     /** The status of a pair whose mode is plain. */
     public static final PairStatus NOT_ASKED = plain(Kind.OFF, "neither host asks for it");
 
@@ -49,14 +49,27 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
         }
     }
 
+    /** The IPsec mode of a pair's keys. */
+    public enum Keys {
+        NONE,
+        /** The pair has keys for transport mode, or one end still sends with such a key. */
+        TRANSPORT,
+        /** The pair has keys for tunnel mode, and neither end sends in transport mode. */
+        TUNNEL
+    }
+
     /** Returns a status for a peer for which this host has no IPsec key, and to which it sends no ESP. */
     public static PairStatus plain(Kind kind, String detail) {
-        return new PairStatus(kind, detail, 0, false, false);
+        return new PairStatus(kind, detail, 0, false, Keys.NONE);
+    }
+
+    public boolean hasKeys() {
+        return keys != Keys.NONE;
     }
 
     /** Returns a copy with another explanation. */
     public PairStatus explained(String text) {
-        return new PairStatus(kind, text, since, sendsEsp, hasKeys);
+        return new PairStatus(kind, text, since, sendsEsp, keys);
     }
 
     /** Returns the status as a text for users, such as "encrypted since 2026-01-31T12:00:00Z". */

@@ -52,6 +52,11 @@ record PeerVti(Ipv4 nodeIp) implements Carrier {
                 Integer.toUnsignedLong(peer.nodeIp().bits()),
                 0,
                 OuterHeader.DEFAULT);
-        return peer.features().contains(Feature.VTI) ? Optional.of(Way.through(this, device)) : Optional.empty();
+        // The link takes all ESP from the peer, and drops that in transport mode, so it waits until that mode has
+        // ended.
+        boolean isDue = peer.requiresEncryption() || facts.hasTunnelKeys(peer.nodeIp()) || links.exists(device);
+        return isDue && peer.features().contains(Feature.VTI)
+                ? Optional.of(Way.through(this, device))
+                : Optional.empty();
     }
 }

@@ -52,7 +52,7 @@ record PairReport(List<Peer> peers, Map<NodeName, Long> byWireGuard, ProbeResult
         Long since = byWireGuard.get(peer.name());
         // If WireGuard fails too, the error about ESP names both ways to mend the pair.
         if (since != null && !(esp.kind() == Kind.BLOCKED && isDown(peer))) {
-            return new PairStatus(Kind.ENCRYPTED, "by WireGuard", since, false, esp.hasKeys());
+            return new PairStatus(Kind.ENCRYPTED, "by WireGuard", since, false, esp.keys());
         } else if (peer.mode() == PairMode.PLAIN) {
             return esp;
         } else if (support.fails()) {

@@ -84,6 +84,11 @@ record PathTable(
     }
 
     @Override
+    public boolean hasTunnelKeys(Ipv4 nodeIp) {
+        return pair(nodeIp).keys() == PairStatus.Keys.TUNNEL;
+    }
+
+    @Override
     public boolean hasPolicies() {
         return settings.ipsec().hasPolicies().getAsBoolean();
     }
@@ -119,6 +124,7 @@ record PathTable(
     /** Whether the answers above differ for these two states of a pair. */
     static boolean differ(PairStatus one, PairStatus other) {
         return one.sendsEsp() != other.sendsEsp()
+                || (one.keys() == PairStatus.Keys.TUNNEL) != (other.keys() == PairStatus.Keys.TUNNEL)
                 || Stream.of(PairStatus.Kind.ENCRYPTED, PairStatus.Kind.BLOCKED)
                         .anyMatch(kind -> (one.kind() == kind) != (other.kind() == kind));
     }

@@ -84,7 +84,10 @@ class PeerMetricsTest {
     @Test
     void encryptionIsShownByPeerAndInTotal() {
         Source pairs = to -> {
-            Encryption.measure(new NodeName("b"), new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, true), to);
+            Encryption.measure(
+                    new NodeName("b"),
+                    new PairStatus(PairStatus.Kind.ENCRYPTED, "", 60, true, PairStatus.Keys.TRANSPORT),
+                    to);
             Encryption.measure(new NodeName("c"), PairStatus.NOT_ASKED, to);
         };
         assertThat(Scrapes.lines(pairs, "b", "c"))

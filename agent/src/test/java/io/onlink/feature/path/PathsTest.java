@@ -103,10 +103,10 @@ class PathsTest implements ProbeIo {
         routeBy(wireGuard());
         assertThat(paths.table().lacksEsp(B)).as("after a restart").isTrue();
 
-        exchangeIs(new PairStatus(PairStatus.Kind.NEGOTIATING, "", 0, false, true));
+        exchangeIs(new PairStatus(PairStatus.Kind.NEGOTIATING, "", 0, false, PairStatus.Keys.TRANSPORT));
         assertThat(paths.table().lacksEsp(B)).as("with untested keys").isTrue();
 
-        exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, true));
+        exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, PairStatus.Keys.TRANSPORT));
         assertThat(paths.table().lacksEsp(B)).isFalse();
     }
 
@@ -150,7 +150,7 @@ class PathsTest implements ProbeIo {
                 Optional.empty());
 
         for (int copy = 0; copy < 2; copy++) {
-            exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, true));
+            exchangeIs(new PairStatus(PairStatus.Kind.ENCRYPTED, "", 1, true, PairStatus.Keys.TRANSPORT));
             paths.received(new Fallbacks.Received(RUN, new PathMessage.Tell(1, 0, true, offer)), 0);
             paths.offerSoon(0);
             paths.tick(0);

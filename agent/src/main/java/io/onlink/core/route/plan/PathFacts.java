@@ -41,6 +41,11 @@ public interface PathFacts extends ProbeResults {
         return false;
     }
 
+    /** Returns whether this node IP and this host have keys for tunnel mode, and no longer send in transport mode. */
+    default boolean hasTunnelKeys(Ipv4 nodeIp) {
+        return false;
+    }
+
     /** Returns whether this kernel obeys IPsec policies. Without them, nothing keeps plain text off the tunnel. */
     default boolean hasPolicies() {
         return true;

@@ -41,6 +41,9 @@ public final class PeerLinks {
     /** Maps the tunnel address of each subnet of each peer to that peer's name. Null until first needed. */
     private @Nullable Map<Ip, NodeName> owners;
 
+    /** The agent's links in the kernel. Null until needed. */
+    private @Nullable Set<Device> devices;
+
     /** A peer entry of a WireGuard link in the kernel, and the installed route that sends packets to it. */
     public record Installed(WireGuardPeer peer, Route route) {}
 
@@ -90,6 +93,14 @@ public final class PeerLinks {
 
     private static String key(Peer peer) {
         return usualName('-', peer.name());
+    }
+
+    /** Returns whether the kernel has this link already. */
+    public boolean exists(Device device) {
+        if (devices == null) {
+            devices = Set.copyOf(dump.devices());
+        }
+        return devices.contains(device);
     }
 
     private boolean isRouted(String link) {

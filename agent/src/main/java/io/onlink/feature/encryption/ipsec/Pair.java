@@ -5,6 +5,7 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.PairMode;
 import io.onlink.core.status.PairStatus;
+import io.onlink.core.status.PairStatus.Keys;
 import io.onlink.core.status.PairStatus.Kind;
 import io.onlink.feature.encryption.ipsec.EspMessage.Side;
 import io.onlink.linux.model.KernelException;
@@ -228,7 +229,7 @@ final class Pair {
     /** Rules 2 and 4. */
     private void chooseSendingKey(Side theirs) {
         if (candidate != null && exists(candidate.out) && testedHere() && testedThere()) {
-            active = candidate.out;
+            active = leavesForVti() ? active : candidate.out;
             blocked = false;
         } else if (testing() && channel.knows(side()) && channel.answeredPolls() >= TESTS) {
             blocked = true;
@@ -337,7 +338,12 @@ final class Pair {
     /** A required pair never stops, because its peer may have heard of a change first. It would block itself. */
     private boolean stopping() {
         Side theirs = channel.theirs();
-        return !required() && (!willing() || (theirs != null && !theirs.willing()) || blocked);
+        return !required() && (!willing() || (theirs != null && !theirs.willing()) || blocked || leavesForVti());
+    }
+
+    /** A vti link drops ESP in transport mode, so that mode ends by rule 4 before either node creates the link. */
+    private boolean leavesForVti() {
+        return !required() && active != null && !active.tunnel() && usesVti();
     }
 
     private boolean required() {
@@ -414,7 +420,18 @@ final class Pair {
             case OFF -> PairStatus.NOT_ASKED.detail();
             case FAILED -> failure;
         };
-        return new PairStatus(kind, detail, since, sendsEsp(), active != null || candidate != null);
+        return new PairStatus(kind, detail, since, sendsEsp(), keys());
+    }
+
+    private Keys keys() {
+        EspState sending = active == null && candidate != null ? candidate.out : active;
+        if (sending == null) {
+            return Keys.NONE;
+        }
+        Side theirs = channel.theirs();
+        boolean receivesTransport =
+                receivingKeys().anyMatch(key -> !key.tunnel() && (theirs == null || theirs.active() == key.spi()));
+        return sending.tunnel() && !receivesTransport ? Keys.TUNNEL : Keys.TRANSPORT;
     }
 
     /** Every agent of this version has one of the features that express a wish. */

@@ -149,6 +149,11 @@ public final class CarrierHost implements PathFacts, AutoCloseable {
     }
 
     @Override
+    public boolean hasTunnelKeys(Ipv4 nodeIp) {
+        return encrypted;
+    }
+
+    @Override
     public void close() {
         kernel.close();
     }

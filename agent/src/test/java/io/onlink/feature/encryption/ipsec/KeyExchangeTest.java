@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PairStatus.Kind;
 import io.onlink.feature.encryption.ipsec.TwoNodes.Host;
 import io.onlink.linux.model.Outer;
@@ -343,6 +344,25 @@ class KeyExchangeTest {
         b.onVti = true;
         mesh.run(5);
         assertThat(a.status().kind()).isEqualTo(Kind.ENCRYPTED);
+    }
+
+    @Test
+    void pairEndsTransportModeWithoutLossBeforeItMovesToVti() {
+        Set<Feature> vti = Set.of(Feature.ENCRYPT, Feature.VTI);
+        for (int seed = 0; seed < 20; seed++) {
+            start(seed, vti, TwoNodes.AUTO);
+            mesh.settle();
+            assertThat(a.status().keys()).isEqualTo(PairStatus.Keys.TRANSPORT);
+            b.start(vti);
+            for (int tick = 0; tick < 200; tick++) {
+                mesh.run(0.1);
+                if (a.status().keys() == PairStatus.Keys.TUNNEL) {
+                    assertThat(b.status().sendsEsp()).as("seed %d", seed).isFalse();
+                }
+            }
+            assertThat(a.status().keys()).isEqualTo(PairStatus.Keys.TUNNEL);
+            assertThat(mesh.lost).as("seed %d", seed).isZero();
+        }
     }
 
     @Test
