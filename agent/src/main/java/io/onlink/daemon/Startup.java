@@ -37,6 +37,7 @@ import io.onlink.core.state.StoredKeys;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.feature.encryption.EspSupport;
 import io.onlink.feature.encryption.OwnEncryption;
+import io.onlink.feature.encryption.Upgrade;
 import io.onlink.feature.grants.GrantAdvice;
 import io.onlink.feature.grants.GrantFiles;
 import io.onlink.feature.lan.Lans;
@@ -153,7 +154,9 @@ public record Startup(
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         EspSupport esp = EspSupport.check(config, linux, nodeIp);
         if (memory.facts().get(FactsFile.Fact.PUBLIC_PAIRS).isEmpty()) {
-            OwnEncryption.firstStart(memory.facts(), isUpgrade(config, linux, memory.facts(), register, esp));
+            boolean knewPeers = !register.gone().isEmpty()
+                    || !PeerCacheFile.read(config.stateDir()).isEmpty();
+            new Upgrade(memory.facts()).firstStart(linux.dump().table().routes(), knewPeers, esp);
             // An agent of 0.8.0 turns the offload off whenever it has keys.
             esp.limitsOffload(esp.hasLeftovers());
         }
@@ -194,22 +197,6 @@ public record Startup(
         startup.keepSeedsReachable(Set::of);
         keys.checkForDeletion(keys.keyring());
         return startup;
-    }
-
-    /**
-     * Returns whether an agent of 0.8.0 has had peers here, given that the file {@code facts} shows no later version.
-     * If that file is lost, any version may have run, so only routes without IPsec policies count.
-     */
-    private static boolean isUpgrade(
-            Config config, LinuxKernel linux, FactsFile facts, HostRegister register, EspSupport esp)
-            throws KernelException {
-        boolean hasRoutes = !linux.dump().table().routes().isEmpty();
-        if (facts.get(FactsFile.Fact.CARD).isEmpty()) {
-            return hasRoutes && !esp.hasLeftovers();
-        }
-        return hasRoutes
-                || !register.gone().isEmpty()
-                || !PeerCacheFile.read(config.stateDir()).isEmpty();
     }
 
     /** Reads the list of hosts that were removed from the mesh, and aborts the startup if this host is on that list. */

@@ -178,7 +178,7 @@ final class Wiring {
         Encryption.Loop forEncryption = new Encryption.Loop(
                 paths::esp,
                 events::pathsChanged,
-                startup.register()::gone,
+                startup.register()::members,
                 () -> core.watchdog.passed("the encryption thread"),
                 () -> startup.keyProofs().isPending() || startup.exclusions().hasRemovedLately(System.nanoTime()),
                 fastPath.isPresent() ? fastPath.get()::endLeases : () -> {});

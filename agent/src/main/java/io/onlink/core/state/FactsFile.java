@@ -53,7 +53,8 @@ public final class FactsFile {
         TAKEOVER,
         /**
          * What {@code encrypt: auto} means for public pairs: {@code prefer} from an upgrade until all of them have been
-         * encrypted, and {@code require} for good after that. It is missing until version 0.9.0 has run on this host.
+         * encrypted, and then {@code require}, followed by the names of the hosts that were off at that time. It is
+         * missing until version 0.9.0 has run on this host.
          */
         PUBLIC_PAIRS
     }

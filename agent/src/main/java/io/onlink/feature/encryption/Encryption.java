@@ -16,7 +16,7 @@ import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
-import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Plan;
@@ -25,7 +25,6 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PairStatus.Kind;
-import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.encryption.ipsec.EspMessage;
 import io.onlink.feature.encryption.ipsec.EspReconciler;
@@ -95,7 +94,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
      *
      * @param pairs takes the state of all pairs by node IP, after it has changed
      * @param passSoon asks for a pass of the loop, which also updates the advertisement
-     * @param gone gives the hosts that have no routes, and are expected back
+     * @param members gives the other hosts, also those that have no routes and are expected back
      * @param alive called every few seconds while the thread runs
      * @param expelling whether a mesh key was deleted or a host removed lately. Hosts without routes then lose their
      *     IPsec keys at once
@@ -104,7 +103,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     public record Loop(
             Consumer<Map<Ipv4, PairStatus>> pairs,
             Runnable passSoon,
-            Supplier<List<KnownNode>> gone,
+            Supplier<List<HostEntry>> members,
             Runnable alive,
             BooleanSupplier expelling,
             Xfrm.PolicyListener policies) {}
@@ -170,19 +169,15 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     }
 
     private boolean hasPublicRoute(Plan plan) {
-        return plan.kept().routes().stream()
-                .anyMatch(route ->
-                        route.gateway().crossesInternet() || links.nodeIp().crossesInternet());
+        return plan.kept().routes().stream().anyMatch(support::isPublic);
     }
 
     /** The policies match only tunnel packets, and WireGuard needs none. */
     @Override
     public boolean cannotCover(Route route) {
-        boolean isPublic = route.gateway().crossesInternet() || links.nodeIp().crossesInternet();
-        boolean hidden = Set.of(Device.WIREGUARD_LINK, Device.RELAY_LINK)
-                        .contains(route.via().link())
+        boolean hidden = route.via().isWireGuard()
                 || (support.hasPolicies() && route.via().form() != Via.Form.GATEWAY);
-        return !hidden && PairMode.wish(own.features(), isPublic) == PairMode.REQUIRE;
+        return !hidden && PairMode.wish(own.features(), support.isPublic(route)) == PairMode.REQUIRE;
     }
 
     @Override
@@ -223,7 +218,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
         }
         knowsAllPeers = result != null && pass.status().viewComplete();
         planChanged.set(true);
-        endUpgradeIfDue();
+        followUpgrade();
         EncryptionThread running = thread;
         if (running == null) {
             return;
@@ -244,23 +239,10 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
         return InstantSource.system().instant().getEpochSecond();
     }
 
-    /** A host that is off may return with 0.8.0 or behind closed ports, so the upgrade waits for it too. */
-    private synchronized void endUpgradeIfDue() {
-        if (own.isUpgraded()
-                && knowsAllPeers
-                && report.peers().stream().allMatch(peer -> !peer.isPublic() || isReady(peer))
-                && missingInPublic().isEmpty()) {
-            own.endUpgrade();
-            LOG.info("no public pair is unencrypted; from now on, this host requires encryption for such pairs");
+    private synchronized void followUpgrade() {
+        if (knowsAllPeers && own.upgrade().follow(own.config(), report.peers(), this::isReady, loop.members)) {
             loop.passSoon.run();
         }
-    }
-
-    private List<NodeName> missingInPublic() {
-        return loop.gone.get().stream()
-                .filter(host -> own.mayBePublic(host.nodeIp()))
-                .map(KnownNode::name)
-                .toList();
     }
 
     /** Returns whether both ends encrypt, so that the pair can require that without a loss. */
@@ -313,7 +295,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     @Override
     public void running(String trouble) {
         loop.alive.run();
-        endUpgradeIfDue();
+        followUpgrade();
         problems.update(trouble.isEmpty() ? List.of() : List.of(Code.ENCRYPT.error(trouble)));
     }
 
@@ -355,12 +337,8 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     @Override
     public void describe(NodeStatus.Builder to) {
         problems.current().forEach(to::problem);
-        new EncryptionStatus(own.config(), support, own.isUpgraded()).describe(report.peers(), this::status, to);
-        List<NodeName> missing = own.isUpgraded() && knowsAllPeers ? missingInPublic() : List.of();
-        if (!missing.isEmpty()) {
-            to.problem(Code.ENCRYPT.note("since the upgrade, public pairs may fall back to plain text until these hosts"
-                    + " have returned or are forgotten: " + Problem.some(missing)));
-        }
+        new EncryptionStatus(own.config(), support, own.upgrade().isOpen(own.config()))
+                .describe(report.peers(), this::status, to);
     }
 
     @Override
@@ -411,7 +389,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     @Override
     public void leave(boolean clean) {
         // The next mesh of this host is not the upgraded one.
-        own.endUpgrade();
+        own.upgrade().end();
         try {
             if (clean && thread != null) {
                 close();

@@ -12,6 +12,7 @@ import io.onlink.feature.encryption.xfrm.Xfrm;
 import io.onlink.feature.encryption.xfrm.XfrmSwitches;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.util.List;
 import java.util.Optional;
@@ -127,6 +128,11 @@ public final class EspSupport {
     /** Reads the sysctls of the link that has the node IP. */
     void follow(Dump dump) {
         bypassed = XfrmSwitches.problem(dump, nodeIp).orElse("");
+    }
+
+    /** Returns whether the addresses alone show that packets on this route may cross the internet. */
+    boolean isPublic(Route route) {
+        return nodeIp.crossesInternet() || route.gateway().crossesInternet();
     }
 
     Ipv4 nodeIp() {

@@ -3,16 +3,13 @@ package io.onlink.feature.encryption;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.Setting;
-import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.state.FactsFile;
-import io.onlink.core.state.FactsFile.Fact;
 import io.onlink.extension.LiveConfig;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +18,12 @@ import org.jspecify.annotations.Nullable;
  * Turns the setting {@code encrypt} into the feature bits from which both ends compute their {@link PairMode}.
  * The bits can change during a run. This class is thread-safe.
  *
- * <p>Two things make the bits differ from the setting. A host that was upgraded from 0.8.0 only prefers encryption for
- * its public pairs until all of them have been encrypted, so that closed ports cut nothing. And before a stricter value
+ * <p>Two things make the bits differ from the setting. One is an open {@link Upgrade}. And before a stricter value
  * takes effect, a trial lets the affected pairs prefer encryption, so that they get their keys without a loss.
  */
 public final class OwnEncryption {
     /** A trial ends by itself after this time. That leaves time to restart an agent that has flags. */
     static final Duration TRIAL = Duration.ofMinutes(5);
-
-    private static final List<String> UPGRADED = List.of("prefer");
-    private static final List<String> ORDINARY = List.of("require");
 
     private static final Set<Feature> OWN = EnumSet.of(
             Feature.KEY_EXCHANGE,
@@ -42,7 +35,7 @@ public final class OwnEncryption {
 
     private final LiveConfig settings;
     private final EspSupport esp;
-    private final FactsFile facts;
+    private final Upgrade upgrade;
     private final Site site;
     private final LongSupplier clock;
     private volatile @Nullable Trial trial;
@@ -53,15 +46,10 @@ public final class OwnEncryption {
     public OwnEncryption(LiveConfig settings, EspSupport esp, FactsFile facts, Site site, LongSupplier clock) {
         this.settings = settings;
         this.esp = esp;
-        this.facts = facts;
+        this.upgrade = new Upgrade(facts);
         this.site = site;
         this.clock = clock;
         endUpgradeIfNamed();
-    }
-
-    /** Records, at the first start of this version, whether this host comes from an unencrypted mesh of 0.8.0. */
-    public static void firstStart(FactsFile facts, boolean upgraded) {
-        facts.keepAndRetry(Fact.PUBLIC_PAIRS, upgraded ? UPGRADED : ORDINARY);
     }
 
     /** Returns the bits that express a value of the setting. */
@@ -76,7 +64,11 @@ public final class OwnEncryption {
 
     /** Returns the bits that express the wish of a host with these settings and this history. */
     public static Set<Feature> wish(Config config, FactsFile facts) {
-        return isUpgraded(config, facts)
+        return wish(config, new Upgrade(facts));
+    }
+
+    private static Set<Feature> wish(Config config, Upgrade upgrade) {
+        return upgrade.isOpen(config)
                 ? EnumSet.of(Feature.PLAIN_IN_PRIVATE, Feature.PREFERS_ENCRYPTION)
                 : wish(config.encrypt());
     }
@@ -85,7 +77,7 @@ public final class OwnEncryption {
     public Set<Feature> features() {
         // The trial is read first, because it ends after the settings have changed.
         Trial running = trial;
-        Set<Feature> features = wish(config(), facts);
+        Set<Feature> features = wish(config(), upgrade);
         // An agent of 0.8.0 knows only this bit. With it, such a peer with "prefer" sends no plain text.
         if (features.contains(Feature.REQUIRES_IN_PUBLIC) && hasOnlyPublicPairs()) {
             features.add(Feature.ENCRYPT_REQUIRED);
@@ -112,11 +104,6 @@ public final class OwnEncryption {
         return esp.nodeIp().crossesInternet() || (site.network().isEmpty() && site.facesInternet());
     }
 
-    /** Returns whether the pair with a host of which only the node IP is known may be public. */
-    boolean mayBePublic(Ipv4 peer) {
-        return peer.crossesInternet() || esp.nodeIp().crossesInternet() || site.facesInternet();
-    }
-
     public EspSupport esp() {
         return esp;
     }
@@ -125,24 +112,14 @@ public final class OwnEncryption {
         return settings.get();
     }
 
-    /** Returns whether this host still tolerates unencrypted public pairs because of its upgrade. */
-    boolean isUpgraded() {
-        return isUpgraded(config(), facts);
-    }
-
-    private static boolean isUpgraded(Config config, FactsFile facts) {
-        return facts.get(Fact.PUBLIC_PAIRS).equals(UPGRADED) && !config.isSet(Setting.ENCRYPT);
-    }
-
-    /** Makes this host require encryption for its public pairs from now on, also after a restart. */
-    void endUpgrade() {
-        facts.keepAndRetry(Fact.PUBLIC_PAIRS, ORDINARY);
+    Upgrade upgrade() {
+        return upgrade;
     }
 
     /** A weaker value leaves the upgrade open, so that its removal cuts nothing either. */
     private void endUpgradeIfNamed() {
         if (config().isSet(Setting.ENCRYPT) && PairMode.wish(wish(config().encrypt()), true) == PairMode.REQUIRE) {
-            endUpgrade();
+            upgrade.end();
         }
     }
 

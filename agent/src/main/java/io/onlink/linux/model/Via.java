@@ -36,6 +36,10 @@ public record Via(String link, Form form, Ipv4 source, OuterHeader header) {
         return new Via(link, Form.GATEWAY, source, OuterHeader.DEFAULT);
     }
 
+    public boolean isWireGuard() {
+        return link.equals(Device.WIREGUARD_LINK) || link.equals(Device.RELAY_LINK);
+    }
+
     public boolean isTunnel() {
         return form == Form.ONLINK;
     }

@@ -60,10 +60,10 @@ class OwnEncryptionTest {
 
     @Test
     void upgradedHostPrefersUntilItsUpgradeEndsForGood() throws Exception {
-        OwnEncryption.firstStart(facts(), true);
+        facts().keep(FactsFile.Fact.PUBLIC_PAIRS, List.of("prefer"));
         assertThat(wishes(start("10.0.0.1", ""))).isEqualTo("PLAIN PREFER");
 
-        start("10.0.0.1", "").endUpgrade();
+        start("10.0.0.1", "").upgrade().end();
 
         assertThat(wishes(start("10.0.0.1", ""))).isEqualTo("PLAIN REQUIRE");
         assertThat(directory.resolve("facts"))
@@ -73,7 +73,7 @@ class OwnEncryptionTest {
 
     @Test
     void onlyAStrictNamedValueEndsTheUpgrade() throws Exception {
-        OwnEncryption.firstStart(facts(), true);
+        facts().keep(FactsFile.Fact.PUBLIC_PAIRS, List.of("prefer"));
         assertThat(wishes(start("10.0.0.1", "encrypt: off"))).isEqualTo("PLAIN PLAIN");
         assertThat(wishes(start("10.0.0.1", ""))).isEqualTo("PLAIN PREFER");
 

@@ -1,0 +1,114 @@
+package io.onlink.feature.encryption;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.member.HostEntry;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.FactsFile.Fact;
+import io.onlink.linux.model.Route;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers whether this host still tolerates unencrypted public pairs because it comes from 0.8.0, so that closed
+ * ports cut nothing. The upgrade is open until all public pairs have been encrypted.
+ *
+ * <p>A host that is off must neither keep the upgrade open nor be cut off when it returns with 0.8.0. So the upgrade
+ * ends without it, and opens once more for its return.
+ */
+public final class Upgrade {
+    /** At most this many hosts are awaited, which keeps the state file within its limit. */
+    private static final int MAX_AWAITED = 200;
+
+    private static final List<String> OPEN = List.of("prefer");
+    /** The names of the awaited hosts follow this value. */
+    private static final String ENDED = "require";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
+
+    private final FactsFile facts;
+
+    public Upgrade(FactsFile facts) {
+        this.facts = facts;
+    }
+
+    /**
+     * Records, at the first start of this version, whether an agent of 0.8.0 has had peers here. If the state file is
+     * lost, any version may have run, so only a route that sends plain text on a public path already counts.
+     */
+    public void firstStart(List<Route> routes, boolean knewPeers, EspSupport esp) {
+        boolean upgraded = facts.get(Fact.CARD).isEmpty()
+                ? !esp.hasLeftovers()
+                        && routes.stream()
+                                .anyMatch(route ->
+                                        esp.isPublic(route) && !route.via().isWireGuard())
+                : knewPeers || !routes.isEmpty();
+        facts.keepAndRetry(Fact.PUBLIC_PAIRS, upgraded ? OPEN : List.of(ENDED));
+    }
+
+    /** Returns whether a host with these settings only prefers encryption for its public pairs. */
+    boolean isOpen(Config config) {
+        return facts.get(Fact.PUBLIC_PAIRS).equals(OPEN) && !config.isSet(Setting.ENCRYPT);
+    }
+
+    /** Ends the upgrade for good, also for the hosts that are off. */
+    void end() {
+        endExceptFor(Stream.of());
+    }
+
+    private void endExceptFor(Stream<String> awaited) {
+        facts.keepAndRetry(
+                Fact.PUBLIC_PAIRS,
+                Stream.concat(Stream.of(ENDED), awaited.limit(MAX_AWAITED)).toList());
+    }
+
+    /**
+     * Ends the upgrade, or opens it for an awaited host that has returned. Returns whether it has done either.
+     *
+     * @param peers all hosts to which this host has routes
+     * @param isReady tests whether both ends of a pair encrypt
+     * @param members gives the other hosts of the mesh, also those that are off
+     */
+    boolean follow(Config config, List<Peer> peers, Predicate<Peer> isReady, Supplier<List<HostEntry>> members) {
+        boolean isOpen = isOpen(config);
+        Set<String> awaited = facts.get(Fact.PUBLIC_PAIRS).stream().skip(1).collect(Collectors.toSet());
+        if (!isOpen && awaited.isEmpty()) {
+            return false;
+        }
+        List<Peer> unready = peers.stream()
+                .filter(peer -> peer.isPublic() && !isReady.test(peer))
+                .toList();
+        if (isOpen && !unready.isEmpty()) {
+            return false;
+        }
+        Predicate<Peer> needsPlainText = peer ->
+                awaited.contains(peer.name().text()) && PairMode.wish(peer.features(), true) != PairMode.REQUIRE;
+        // While a pair that has been encrypted is in trouble, an open upgrade would make it readable.
+        if (!unready.isEmpty() && unready.stream().allMatch(needsPlainText)) {
+            facts.keepAndRetry(Fact.PUBLIC_PAIRS, OPEN);
+            LOG.info("a host that has missed the upgrade is back; public pairs may use plain text until it encrypts");
+            return true;
+        }
+        Set<NodeName> done = peers.stream().map(Peer::name).collect(Collectors.toCollection(HashSet::new));
+        unready.stream().filter(needsPlainText).forEach(peer -> done.remove(peer.name()));
+        endExceptFor(members.get().stream()
+                .map(HostEntry::name)
+                .filter(name -> !done.contains(name) && (isOpen || awaited.contains(name.text())))
+                .map(NodeName::text)
+                .sorted());
+        if (isOpen) {
+            LOG.info("no public pair is unencrypted; from now on, this host requires encryption for such pairs");
+        }
+        return isOpen;
+    }
+}
