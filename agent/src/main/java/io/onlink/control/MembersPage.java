@@ -129,6 +129,17 @@ final class MembersPage {
                 host -> host.report()
                         .filter(report -> report.encrypted() < report.peers())
                         .isPresent());
+        List<String> troubled = names(
+                survey,
+                host -> host.report()
+                        .filter(report -> report.encrypted() < report.peers() && report.problems() > 0)
+                        .isPresent());
+        if (!troubled.isEmpty()) {
+            return new Require(
+                    "no",
+                    plain,
+                    "not all pairs of " + Problem.some(troubled) + " encrypt; first follow 'onlink status' there");
+        }
         if (!plain.isEmpty()) {
             return new Require(
                     "no",

@@ -157,6 +157,9 @@ class MeshPagesTest {
         assertThat(MembersPage.json(byWireGuard)).doesNotContain("off");
         assertThat(MembersPage.text(mesh(usual, host(2, noEsp, prefer, 0, ""))))
                 .contains("prefer:0/2", "some traffic of h2 is not encrypted; to encrypt all traffic, run");
+        assertThat(MembersPage.text(mesh(usual, host(2, PREFER, prefer, 1, "traffic with h1 is blocked"))))
+                .contains("not all pairs of h2 encrypt; first follow 'onlink status' there")
+                .doesNotContain("encrypt=require");
         assertThat(MembersPage.text(mesh(usual, host(2, Set.of(Feature.WIREGUARD), prefer, 0, ""))))
                 .contains("it would cut off h2; upgrade Onlink there, or load xfrm_user");
     }
