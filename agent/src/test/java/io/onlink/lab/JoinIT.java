@@ -140,6 +140,10 @@ class JoinIT extends OnHosts {
         agent(1);
         net.awaitRoutes(1, OVERLAY);
         net.awaitStatus(1, "subnet");
+        // The service repeats this command only after the status 69.
+        assertThat(net.ended(1, Netns.LAUNCHER, "network", "docker", "--config", net.dir(1) + "/onlink.yaml"))
+                .startsWith("69: ")
+                .contains("subnet");
         assertThat(net.onlink(1, "leave")).contains("no subnet yet");
         assertThat(net.routes(1)).isEmpty();
     }
