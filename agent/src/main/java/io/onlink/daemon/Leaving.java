@@ -3,11 +3,9 @@ package io.onlink.daemon;
 import io.onlink.base.config.Config;
 import io.onlink.base.http.Response;
 import io.onlink.core.route.Reconciler;
-import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.linux.model.Failure;
-import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -52,9 +50,10 @@ final class Leaving {
         return Response.text(response.status(), response.body().strip() + "\n" + warning);
     }
 
-    static Response withoutSubnet(Kernel kernel, List<Subsystem> subsystems) throws KernelException {
+    static Response withoutSubnet(Startup startup, List<Subsystem> subsystems) throws KernelException {
         subsystems.forEach(subsystem -> subsystem.leave(false));
-        List<Failure> failures = kernel.apply(UnreachableRoutes.deleteAll(kernel.dump()));
+        List<Failure> failures = startup.kernel()
+                .apply(startup.unreachable().changesAtLeave(startup.kernel().dump()));
         String text = "stopped; this host had no subnet yet";
         return failures.isEmpty()
                 ? Response.text(200, text)
@@ -70,7 +69,10 @@ final class Leaving {
             failures = List.of(e.text());
         }
         if (failures.isEmpty()) {
-            String text = "left the mesh; Onlink's routes are removed from this host";
+            String text = "left the mesh; Onlink's routes are removed from this host"
+                    + (reconciler.keepsUnreachable()
+                            ? ". The mesh's addresses stay unreachable until 'onlink cleanup'"
+                            : "");
             LOG.info("{}", text);
             return Response.text(200, text);
         }

@@ -121,7 +121,7 @@ final class Wiring {
         if (startup == null) {
             return core.control.reason().startsAgain()
                     ? 0
-                    : core.control.left(Leaving.withoutSubnet(loaded.kernel(), core.subsystems()));
+                    : core.control.left(Leaving.withoutSubnet(loaded, core.subsystems()));
         }
         List<Prefix> subnets = core.settle(startup);
         TunnelSettings links = startup.links();

@@ -71,8 +71,8 @@ public enum Setting {
     OVERLAY_UNREACHABLE(
             Form.one("BOOLEAN", "", "true with subnet: auto, otherwise false").scope(INVITED, USUALLY_EQUAL),
             "Whether packets for overlay-cidr that have no route into the mesh are refused. With false,"
-                    + " those for addresses that no peer has ever had follow the"
-                    + " default route, unencrypted.",
+                    + " those for unused addresses follow the default route, unencrypted. The subnet of a host that has"
+                    + " left or died stays unreachable.",
             "true, if only this mesh uses overlay-cidr. A prefix that contains a node IP, a seed, the default gateway"
                     + " or a name server is left out."),
     MIN_PREFIX_LENGTH(

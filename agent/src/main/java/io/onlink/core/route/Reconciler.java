@@ -188,7 +188,7 @@ public final class Reconciler {
                 .forEach(address -> changes.add(new Change.DeleteAddress(settings.tunnel(), address)));
         // The "unreachable" routes are deleted last. The kernel answers the peers' probes as long as it has the tunnel
         // links and the tunnel's address, and those answers must not follow the default route.
-        changes.addAll(UnreachableRoutes.deleteAll(dump));
+        changes.addAll(unreachable.changesAtLeave(dump));
         pass.apply(changes);
         List<Route> leftOver = pass.leftOver(Table.EMPTY);
         pass.plan = Plan.EMPTY.over(dump, carriers);
@@ -197,6 +197,11 @@ public final class Reconciler {
         }
         pass.unprotectFormerPeers(leftOver);
         return pass.failures;
+    }
+
+    /** Returns whether {@link #withdraw} leaves the routes of type "unreachable" in place. */
+    public boolean keepsUnreachable() {
+        return unreachable.outlastLeave();
     }
 
     private Dump readKernel() throws KernelException {

@@ -29,6 +29,11 @@ public interface UnreachableRoutes {
     /** Returns the destinations that need an unreachable route, given the kernel's state and the peers. */
     Set<Prefix> desired(Dump dump, PeerView view);
 
+    /** Returns whether the routes stay after a leave, because workloads that still run must not send plain text. */
+    default boolean outlastLeave() {
+        return false;
+    }
+
     /** Returns those unreachable destinations whose packets are to be discarded without an ICMP error. */
     default Set<Prefix> sinks() {
         return Set.of();
@@ -74,6 +79,11 @@ public interface UnreachableRoutes {
     static List<Change> deleteAll(Dump dump) {
         return Stream.concat(changesOfSinks(dump, Set.of()).stream(), changes(dump, Set.of()).stream())
                 .toList();
+    }
+
+    /** Returns the changes to these routes when this host leaves the mesh. */
+    default List<Change> changesAtLeave(Dump dump) {
+        return outlastLeave() ? changesOfSinks(dump, Set.of()) : deleteAll(dump);
     }
 
     /** Returns the changes that add and delete {@link Sinks}: routes that discard packets without an ICMP error. */

@@ -25,6 +25,7 @@ import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.Failure;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Route;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -79,7 +80,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
      */
     private final Set<Prefix> withNodes = new HashSet<>();
 
-    /** Whether the settings or a pair have required encryption during this run. */
+    /** Whether a pair has required encryption during this run, or will do so once its host is heard. */
     private boolean required;
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
@@ -96,7 +97,11 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             Supplier<List<Ip>> nameServers) {
         this.config = config;
         this.links = links;
-        this.required = config.encrypt() == Config.Encrypt.REQUIRE;
+        this.required = config.encrypt() == Config.Encrypt.REQUIRE
+                || (config.encrypt() == Config.Encrypt.AUTO
+                        && register.members().stream()
+                                .anyMatch(host -> links.nodeIp().crossesInternet()
+                                        || host.node().nodeIp().crossesInternet()));
         this.nameServers = nameServers;
         this.file = ListFile.subnets(state);
         this.register = register;
@@ -169,8 +174,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             subnets.removeIf(subnet -> subnet.isWithin(overlay));
         }
         lostLans.update(required ? Stream.empty() : known.lost().filter(dst -> !isInOverlay(dst)), peers, dump);
-        // Without the overlay's route, only this file keeps plain text off the default route after a power failure.
-        if (required && overlay.isEmpty()) {
+        // Outside the overlay's route, only this file keeps plain text off the default route after a power failure.
+        if (required && !subnets.stream().allMatch(subnet -> subnet.isWithin(overlay))) {
             file.keepNow(subnets);
         } else {
             file.keep(subnets);
@@ -180,7 +185,29 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         if (required && (config.overlayUnreachable() || !config.isSet(Setting.OVERLAY_UNREACHABLE))) {
             desired.addAll(withoutRoute(dump, overlay));
         }
+        if (required) {
+            config.lans().stream()
+                    .flatMap(lan -> networksOf(lan, dump))
+                    .filter(network -> underlay.subMap(network.base(), true, network.last(), true)
+                            .isEmpty())
+                    .forEach(desired::add);
+        }
         return desired;
+    }
+
+    /**
+     * Returns the networks by which this host is or was attached to a LAN that it offers. If their link goes down,
+     * the decrypted packets of peers must not take the default route. The rest of the LAN may be behind that route.
+     */
+    private static Stream<Prefix> networksOf(Prefix lan, Dump dump) {
+        Stream<Prefix> connected = dump.links().stream().flatMap(Link::networks);
+        return Stream.concat(connected, dump.isAttachedTo(lan) ? Stream.of() : dump.table().unreachable().stream())
+                .filter(lan::overlaps);
+    }
+
+    @Override
+    public boolean outlastLeave() {
+        return required;
     }
 
     @Override
@@ -301,10 +328,12 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         }
     }
 
-    /** Clears the stored peer subnets when this host leaves the mesh, so that a restart adds no routes for them. */
+    /** Clears the stored peer subnets when this host leaves the mesh, unless their routes have to stay. */
     @Override
     public void leave(boolean clean) {
-        file.keep(List.of());
+        if (!required) {
+            file.keep(List.of());
+        }
     }
 
     @Override

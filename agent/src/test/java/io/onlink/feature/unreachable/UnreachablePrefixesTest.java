@@ -109,6 +109,49 @@ class UnreachablePrefixesTest {
     }
 
     @Test
+    void startKeepsTheRouteOfEachPublicPeerBeforeItHearsThatPeer() throws Exception {
+        Namespace.inside(() -> {
+            agent(OVERLAY + " --encrypt=require", "b 198.51.100.2 10.42.2.0/24");
+            agent(OVERLAY);
+            assertThat(routes()).contains(TO_B);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"off, ''", "require, " + TO_B})
+    void leaveKeepsTheRoutesOnlyIfEncryptionWasRequired(String encrypt, String kept) throws Exception {
+        Namespace.inside(() -> {
+            agent("--encrypt=" + encrypt, B);
+            try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                    UnreachablePrefixes prefixes = prefixes("--encrypt=" + encrypt)) {
+                assertThat(reconciler(kernel).with(prefixes).withdraw()).isEmpty();
+                prefixes.leave(true);
+            }
+            assertThat(routes()).isEqualTo(kept);
+            run("ip route flush proto 114");
+            agent("--encrypt=" + encrypt);
+            assertThat(routes()).isEqualTo(kept);
+        });
+    }
+
+    @Test
+    void gatewayKeepsItsLanOffTheDefaultRouteWhenTheLinkGoes() throws Exception {
+        Namespace.inside(() -> {
+            String flags = REQUIRE + " --lan=192.168.0.0/16";
+            run("ip link add lan0 up type veth peer name lan1");
+            run("ip address add 192.168.75.1/24 dev lan0");
+            agent(flags, B);
+            assertThat(routes()).contains("unreachable 192.168.75.0/24").doesNotContain("192.168.0.0/16");
+            assertThat(run("ip route get 192.168.75.9")).contains("dev lan0");
+            run("ip link del lan0");
+            agent(flags, B);
+            assertThat(routes()).contains("unreachable 192.168.75.0/24");
+            agent(REQUIRE, B);
+            assertThat(routes()).doesNotContain("192.168.");
+        });
+    }
+
+    @Test
     void lostPeerIsUnreachableAfterAReboot() throws Exception {
         Namespace.inside(() -> agent(REQUIRE, B, ""));
         Namespace.inside(() -> {
