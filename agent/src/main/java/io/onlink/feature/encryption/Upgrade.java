@@ -3,7 +3,6 @@ package io.onlink.feature.encryption;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.state.FactsFile;
@@ -91,16 +90,16 @@ public final class Upgrade {
         if (isOpen && !unready.isEmpty()) {
             return false;
         }
-        Predicate<Peer> needsPlainText = peer ->
-                awaited.contains(peer.name().text()) && PairMode.wish(peer.features(), true) != PairMode.REQUIRE;
+        // The peer's wish does not count: after an outage, both hosts await each other, and both require encryption.
+        Predicate<Peer> isAwaited = peer -> awaited.contains(peer.name().text());
         // While a pair that has been encrypted is in trouble, an open upgrade would make it readable.
-        if (!unready.isEmpty() && unready.stream().allMatch(needsPlainText)) {
+        if (!unready.isEmpty() && unready.stream().allMatch(isAwaited)) {
             facts.keepAndRetry(Fact.PUBLIC_PAIRS, OPEN);
             LOG.info("a host that has missed the upgrade is back; public pairs may use plain text until it encrypts");
             return true;
         }
         Set<NodeName> done = peers.stream().map(Peer::name).collect(Collectors.toCollection(HashSet::new));
-        unready.stream().filter(needsPlainText).forEach(peer -> done.remove(peer.name()));
+        unready.stream().filter(isAwaited).forEach(peer -> done.remove(peer.name()));
         endExceptFor(members.get().stream()
                 .map(HostEntry::name)
                 .filter(name -> !done.contains(name) && (isOpen || awaited.contains(name.text())))

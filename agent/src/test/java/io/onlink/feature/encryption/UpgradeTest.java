@@ -135,10 +135,11 @@ class UpgradeTest {
     }
 
     @Test
-    void hostThatReturnsAndRequiresEncryptionOpensNothing() throws Exception {
+    void outageDoesNotCutAPairThatHasNeverEncrypted() throws Exception {
         upgrade();
-        follow("b", "", "c");
+        follow("", "b", "");
+        assertThat(follow("", "", "b")).isEqualTo("require b");
         features = OwnEncryption.wish(Config.Encrypt.AUTO);
-        assertThat(follow("b", "c", "")).isEqualTo("require");
+        assertThat(follow("", "b", "")).isEqualTo("prefer");
     }
 }
