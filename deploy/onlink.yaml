@@ -42,8 +42,9 @@ seed: [seed1.example.net, seed2.example.net]
 # node's own and a peer's.
 #overlay-cidr: 10.50.0.0/16  # default: 10.50.0.0/16; with a fixed subnet, the /16 or /48 around it
 
-# Whether packets for overlay-cidr that have no route into the mesh are refused. With false, those for
-# addresses that no peer has ever had follow the default route, unencrypted.
+# Whether packets for overlay-cidr that have no route into the mesh are refused. With false, those for unused
+# addresses follow the default route, unencrypted. The subnet of a host that has left or died stays
+# unreachable.
 #overlay-unreachable: true  # default: true with subnet: auto, otherwise false
 
 # The public key of the authority that signs grants. If it is set, claims without a valid grant are refused.

@@ -22,7 +22,9 @@ import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostSettings;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.PeerCacheFile;
+import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
@@ -179,6 +181,14 @@ public final class HostCommands {
                 if (Files.exists(enforced) && !AccessTable.exists()) {
                     HostFiles.delete(enforced);
                 }
+            }
+            // A leave may have kept this file, from which the next boot would restore the unreachable routes.
+            Path subnets = StateFile.SUBNETS.in(agent.stateDir());
+            if (Files.exists(subnets)
+                    && !new FactsFile(StateDirectory.of(agent.stateDir()))
+                            .get(FactsFile.Fact.LEFT)
+                            .isEmpty()) {
+                HostFiles.delete(subnets);
             }
             if (Files.exists(StateFile.WORKLOADS.in(agent.stateDir()))) {
                 HostFiles.delete(StateFile.WORKLOADS.in(agent.stateDir()));

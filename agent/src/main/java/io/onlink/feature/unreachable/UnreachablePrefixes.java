@@ -188,6 +188,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         if (required) {
             config.lans().stream()
                     .flatMap(lan -> networksOf(lan, dump))
+                    .filter(network -> peers.stream()
+                            .flatMap(peer -> peer.lanRoutes().stream())
+                            .noneMatch(route -> route.contains(network)))
                     .filter(network -> underlay.subMap(network.base(), true, network.last(), true)
                             .isEmpty())
                     .forEach(desired::add);
@@ -196,8 +199,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     }
 
     /**
-     * Returns the networks by which this host is or was attached to a LAN that it offers. If their link goes down,
-     * the decrypted packets of peers must not take the default route. The rest of the LAN may be behind that route.
+     * Returns the connected networks in a LAN that this host offers, or the last ones if it has none. When their link
+     * goes down, the decrypted packets of peers must not take the default route. The rest of the LAN may need it.
      */
     private static Stream<Prefix> networksOf(Prefix lan, Dump dump) {
         Stream<Prefix> connected = dump.links().stream().flatMap(Link::networks);

@@ -146,6 +146,11 @@ class UnreachablePrefixesTest {
             run("ip link del lan0");
             agent(flags, B);
             assertThat(routes()).contains("unreachable 192.168.75.0/24");
+            try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                    UnreachablePrefixes prefixes = prefixes(flags)) {
+                reconciler(kernel).with(prefixes).reconcile(dump -> withB("192.168.0.0/16"), dst -> true);
+            }
+            assertThat(run("ip route get 192.168.75.9")).contains("dev tunl1");
             agent(REQUIRE, B);
             assertThat(routes()).doesNotContain("192.168.");
         });
