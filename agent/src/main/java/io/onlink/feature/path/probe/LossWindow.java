@@ -49,6 +49,11 @@ final class LossWindow {
         small.clear();
     }
 
+    /** Starts a new count after the path MTU has fallen, because the size explains the large probes that were lost. */
+    void mtuHasFallen() {
+        all.clear();
+    }
+
     /** Losses after which a packet size counts as too large. */
     int maxProbes() {
         double loss = small.share();

@@ -473,6 +473,9 @@ final class PathState {
     }
 
     private void limitMtu(int bytes, MtuSource source, long now) {
+        if (bytes < mtu) {
+            losses.mtuHasFallen();
+        }
         mtu = bytes;
         mtuSource = source;
         raiseTimer.start(now);

@@ -45,6 +45,19 @@ class PathMtuTest {
         }
     }
 
+    @Test
+    void probesThatWereTooLargeCountAsNoLossOnceTheMtuIsKnown() {
+        FakeNetwork network = new FakeNetwork(2, 1);
+        network.delay(Duration.ofMillis(50));
+        network.run(FakeNetwork.SETTLED);
+        network.blackHole(1, 2, 1280);
+        for (int second = 0; second < 60 && network.routeMtu(1, 2) != 1280; second++) {
+            network.run(Duration.ofSeconds(1));
+        }
+
+        assertThat(network.path(1, 2).toString()).contains("loss 0% mtu 1280");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 10, 11})
     void blackHoleOnAnIdlePathIsFoundAfterTenSecondsForEachPeer(int nodes) {
