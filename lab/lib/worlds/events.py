@@ -859,12 +859,14 @@ class Upgrade(Restart):
     def run(self, mesh: Mesh) -> None:
         host = mesh.hosts[self.a]
         host.stop()
-        if mesh.capture and mesh.world.encrypt == "auto":
-            # The last release has probed the plain tunnels until now. Its payload counts, and all of its successor.
-            mac = mesh.network.mac(self.a)
-            mesh.capture.discard(lambda packet: packet.mac == mac and MARK not in packet.data)
         host.upgraded_since_boot = True
         host.start()
+        if mesh.capture and mesh.world.encrypt == "auto":
+            # The last release probes the plain tunnels, and has not stored what its peers ask for. So its successor
+            # probes them too until it has heard those peers. Payload counts at all times.
+            within(60, host.is_ready)
+            mac = mesh.network.mac(self.a)
+            mesh.capture.discard(lambda packet: packet.mac == mac and MARK not in packet.data)
 
 
 class Wipe(Event):
