@@ -97,7 +97,9 @@ class Mesh:
             words += [host.name, self.network.public(host.name) or address, *self.signed]
             words += flags({"node-ip": address, "subnet": own["subnet"], "lan": own["lan"]})
             if host.name in self.granted:
-                words.append("--replace")
+                # A host of the last release that still has the mesh key would keep the node key that --replace revokes.
+                keeps_keys = host.node.release and host.config.exists() and host.key == self.model.rotations
+                words.append("--renew" if keeps_keys else "--replace")
             self.granted.add(host.name)
         # Hosts that join together share one, which saves starts of Java.
         key = (self.step, inviter.name, self.model.needs_fresh_invitation(host.name) and host.name, *words)

@@ -211,7 +211,10 @@ final class Rejoin {
         }
     }
 
-    /** An old invitation must not replace a grant that works. So it takes only one that has what the present grant lacks. */
+    /**
+     * An old invitation must not replace a grant that works, so this takes only one that has what the present grant
+     * lacks. A host that has left also takes another node key, because {@code invite --replace} has revoked its own.
+     */
     private void renewGrant(NatCheck nat) throws ExitException {
         if (config.authority().isEmpty() || invitation.extras().nodeKey().isEmpty()) {
             return;
@@ -229,7 +232,11 @@ final class Rejoin {
                             NodeIp.of(config).stream(),
                             nat.translated().stream().map(Sighting::address).limit(config.sharedNat() ? 0 : 1))
                     .toList();
-            if (!fits(present, addresses, NodeKeyFile.read(config.stateDir(), config.nodeName()))
+            boolean replaced = !facts.get(Fact.LEFT).isEmpty()
+                    && present != null
+                    && offered != null
+                    && !present.nodeKey().equals(offered.nodeKey());
+            if ((replaced || !fits(present, addresses, NodeKeyFile.read(config.stateDir(), config.nodeName())))
                     && fits(offered, addresses, invitation.extras().nodeKey())) {
                 beginChange();
                 keys.renewIdentity();
