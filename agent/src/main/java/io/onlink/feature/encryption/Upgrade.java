@@ -29,8 +29,9 @@ public final class Upgrade {
     /** At most this many hosts are awaited, which keeps the state file within its limit. */
     private static final int MAX_AWAITED = 200;
 
-    private static final List<String> OPEN = List.of("prefer");
-    /** The names of the awaited hosts follow this value. */
+    /** The names of the awaited hosts follow this value, or the next one. */
+    private static final String OPEN = "prefer";
+
     private static final String ENDED = "require";
 
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
@@ -52,23 +53,24 @@ public final class Upgrade {
                                 .anyMatch(route ->
                                         esp.isPublic(route) && !route.via().isWireGuard())
                 : knewPeers || !routes.isEmpty();
-        facts.keepAndRetry(Fact.PUBLIC_PAIRS, upgraded ? OPEN : List.of(ENDED));
+        store(upgraded ? OPEN : ENDED, Stream.of());
     }
 
     /** Returns whether a host with these settings only prefers encryption for its public pairs. */
     boolean isOpen(Config config) {
-        return facts.get(Fact.PUBLIC_PAIRS).equals(OPEN) && !config.isSet(Setting.ENCRYPT);
+        return facts.get(Fact.PUBLIC_PAIRS).indexOf(OPEN) == 0 && !config.isSet(Setting.ENCRYPT);
     }
 
     /** Ends the upgrade for good, also for the hosts that are off. */
     void end() {
-        endExceptFor(Stream.of());
+        store(ENDED, Stream.of());
     }
 
-    private void endExceptFor(Stream<String> awaited) {
+    private void store(String state, Stream<String> awaited) {
         facts.keepAndRetry(
                 Fact.PUBLIC_PAIRS,
-                Stream.concat(Stream.of(ENDED), awaited.limit(MAX_AWAITED)).toList());
+                Stream.concat(Stream.of(state), awaited.sorted().limit(MAX_AWAITED))
+                        .toList());
     }
 
     /**
@@ -94,17 +96,18 @@ public final class Upgrade {
         Predicate<Peer> isAwaited = peer -> awaited.contains(peer.name().text());
         // While a pair that has been encrypted is in trouble, an open upgrade would make it readable.
         if (!unready.isEmpty() && unready.stream().allMatch(isAwaited)) {
-            facts.keepAndRetry(Fact.PUBLIC_PAIRS, OPEN);
+            store(OPEN, awaited.stream());
             LOG.info("a host that has missed the upgrade is back; public pairs may use plain text until it encrypts");
             return true;
         }
         Set<NodeName> done = peers.stream().map(Peer::name).collect(Collectors.toCollection(HashSet::new));
         unready.stream().filter(isAwaited).forEach(peer -> done.remove(peer.name()));
-        endExceptFor(members.get().stream()
-                .map(HostEntry::name)
-                .filter(name -> !done.contains(name) && (isOpen || awaited.contains(name.text())))
-                .map(NodeName::text)
-                .sorted());
+        store(
+                ENDED,
+                members.get().stream()
+                        .map(HostEntry::name)
+                        .filter(name -> !done.contains(name) && (awaited.isEmpty() || awaited.contains(name.text())))
+                        .map(NodeName::text));
         if (isOpen) {
             LOG.info("no public pair is unencrypted; from now on, this host requires encryption for such pairs");
         }

@@ -10,6 +10,8 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.mesh.member.FormerHost;
+import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.UnreachableRoutes;
@@ -99,9 +101,11 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         this.links = links;
         this.required = config.encrypt() == Config.Encrypt.REQUIRE
                 || (config.encrypt() == Config.Encrypt.AUTO
-                        && register.members().stream()
+                        && Stream.concat(
+                                        register.members().stream().map(HostEntry::node),
+                                        register.former().stream().map(FormerHost::node))
                                 .anyMatch(host -> links.nodeIp().crossesInternet()
-                                        || host.node().nodeIp().crossesInternet()));
+                                        || host.nodeIp().crossesInternet()));
         this.nameServers = nameServers;
         this.file = ListFile.subnets(state);
         this.register = register;

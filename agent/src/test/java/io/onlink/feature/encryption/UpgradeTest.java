@@ -113,7 +113,7 @@ class UpgradeTest {
         upgrade();
         assertThat(follow("b", "", "cd")).isEqualTo("require c d");
         assertThat(follow("", "b", "cd")).isEqualTo("require c d");
-        assertThat(follow("b", "c", "d")).isEqualTo("prefer");
+        assertThat(follow("b", "c", "d")).isEqualTo("prefer c d");
         assertThat(follow("bc", "", "d")).isEqualTo("require d");
         assertThat(follow("b", "c", "d")).isEqualTo("require d");
     }
@@ -123,7 +123,15 @@ class UpgradeTest {
         upgrade();
         follow("b", "", "c");
         assertThat(follow("", "bc", "")).isEqualTo("require c");
-        assertThat(follow("b", "c", "")).isEqualTo("prefer");
+        assertThat(follow("b", "c", "")).isEqualTo("prefer c");
+    }
+
+    @Test
+    void hostThatIsOffDuringAReturnIsNotAwaited() throws Exception {
+        upgrade();
+        follow("b", "", "c");
+        follow("", "c", "b");
+        assertThat(follow("c", "", "b")).isEqualTo("require");
     }
 
     @Test
@@ -140,6 +148,6 @@ class UpgradeTest {
         follow("", "b", "");
         assertThat(follow("", "", "b")).isEqualTo("require b");
         features = OwnEncryption.wish(Config.Encrypt.AUTO);
-        assertThat(follow("", "b", "")).isEqualTo("prefer");
+        assertThat(follow("", "b", "")).isEqualTo("prefer b");
     }
 }
