@@ -83,7 +83,7 @@ public final class Upgrade {
     boolean follow(Config config, List<Peer> peers, Predicate<Peer> isReady, Supplier<List<HostEntry>> members) {
         boolean isOpen = isOpen(config);
         Set<String> awaited = facts.get(Fact.PUBLIC_PAIRS).stream().skip(1).collect(Collectors.toSet());
-        if (!isOpen && awaited.isEmpty()) {
+        if (config.isSet(Setting.ENCRYPT) || (!isOpen && awaited.isEmpty())) {
             return false;
         }
         List<Peer> unready = peers.stream()

@@ -38,6 +38,7 @@ class UpgradeTest {
     private Path directory;
 
     private Set<Feature> features = Set.of();
+    private List<String> flags = List.of("--node-name=a", "--subnet=10.42.1.0/24");
 
     /** Each call reads the file again, as a restart does. */
     private FactsFile facts() {
@@ -78,7 +79,7 @@ class UpgradeTest {
                 .map(name -> new KnownNode(name, PUBLIC, Optional.empty(), KnownNode.Granted.OWN_KEY, 0))
                 .map(node -> new HostEntry(node, HostEntry.State.SILENT, 0))
                 .toList();
-        Config config = FreshHost.reader().read(List.of("--node-name=a", "--subnet=10.42.1.0/24"), Map.of());
+        Config config = FreshHost.reader().read(flags, Map.of());
         new Upgrade(facts())
                 .follow(config, peers, peer -> encrypted.contains(peer.name().text()), () -> members);
         return stored();
@@ -132,6 +133,14 @@ class UpgradeTest {
         follow("b", "", "c");
         follow("", "c", "b");
         assertThat(follow("c", "", "b")).isEqualTo("require");
+    }
+
+    @Test
+    void hostThatNamesTheSettingResumesNothing() throws Exception {
+        upgrade();
+        follow("b", "", "c");
+        flags = List.of("--node-name=a", "--subnet=10.42.1.0/24", "--encrypt=off");
+        assertThat(follow("b", "c", "")).isEqualTo("require c");
     }
 
     @Test
