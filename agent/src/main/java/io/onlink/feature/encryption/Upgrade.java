@@ -29,7 +29,7 @@ public final class Upgrade {
     /** At most this many hosts are awaited, which keeps the state file within its limit. */
     private static final int MAX_AWAITED = 200;
 
-    /** The names of the awaited hosts follow this value, or the next one. */
+    /** The first value of the fact is this one or {@link #ENDED}. The names of the awaited hosts follow it. */
     private static final String OPEN = "prefer";
 
     private static final String ENDED = "require";

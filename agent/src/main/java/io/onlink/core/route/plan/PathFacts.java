@@ -41,7 +41,7 @@ public interface PathFacts extends ProbeResults {
         return false;
     }
 
-    /** Returns whether this node IP and this host have keys for tunnel mode, and no longer send in transport mode. */
+    /** Returns whether this node IP and this host have keys for tunnel mode, and neither sends in transport mode. */
     default boolean hasTunnelKeys(Ipv4 nodeIp) {
         return false;
     }
