@@ -171,6 +171,16 @@ public final class HostCommands {
         return status;
     }
 
+    /** A leave may have kept the stored subnets, from which the next boot would restore the unreachable routes. */
+    private static void forgetSubnetsAfterLeave(Path stateDir) throws ExitException {
+        FactsFile facts = new FactsFile(StateDirectory.of(stateDir));
+        Path subnets = StateFile.SUBNETS.in(stateDir);
+        if (Files.exists(subnets) && !facts.get(FactsFile.Fact.LEFT).isEmpty()) {
+            HostFiles.delete(subnets);
+            facts.keep(FactsFile.Fact.HAD_PUBLIC_PAIR, List.of());
+        }
+    }
+
     static int cleanup(AgentLocation agent) throws ExitException {
         try (LinuxKernel kernel = LinuxKernel.open(agent.tunnel());
                 NamespaceLock lock = NamespaceLock.take(STOP_TIME)) {
@@ -182,14 +192,7 @@ public final class HostCommands {
                     HostFiles.delete(enforced);
                 }
             }
-            // A leave may have kept this file, from which the next boot would restore the unreachable routes.
-            Path subnets = StateFile.SUBNETS.in(agent.stateDir());
-            if (Files.exists(subnets)
-                    && !new FactsFile(StateDirectory.of(agent.stateDir()))
-                            .get(FactsFile.Fact.LEFT)
-                            .isEmpty()) {
-                HostFiles.delete(subnets);
-            }
+            forgetSubnetsAfterLeave(agent.stateDir());
             if (Files.exists(StateFile.WORKLOADS.in(agent.stateDir()))) {
                 HostFiles.delete(StateFile.WORKLOADS.in(agent.stateDir()));
             }

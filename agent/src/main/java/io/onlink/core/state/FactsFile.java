@@ -56,7 +56,12 @@ public final class FactsFile {
          * encrypted, and then {@code require}. The names of the hosts that were off at that time follow. It is
          * missing until version 0.9.0 has run on this host.
          */
-        PUBLIC_PAIRS
+        PUBLIC_PAIRS,
+        /**
+         * Set once a public pair has required encryption, so that later runs keep the unreachable routes for its
+         * subnets before they hear the peer. A cleanup after a leave clears it.
+         */
+        HAD_PUBLIC_PAIR
     }
 
     private final StateDirectory state;
@@ -67,6 +72,10 @@ public final class FactsFile {
     public FactsFile(StateDirectory state) {
         this.state = state;
         this.lines = read();
+    }
+
+    public StateDirectory directory() {
+        return state;
     }
 
     private List<String> read() {

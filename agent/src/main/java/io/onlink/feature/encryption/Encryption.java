@@ -337,8 +337,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     @Override
     public void describe(NodeStatus.Builder to) {
         problems.current().forEach(to::problem);
-        new EncryptionStatus(own.config(), support, own.upgrade().isOpen(own.config()))
-                .describe(report.peers(), this::status, to);
+        new EncryptionStatus(own.config(), support, own.upgrade()).describe(report.peers(), this::status, to);
     }
 
     @Override

@@ -17,10 +17,8 @@ import java.util.function.Function;
 
 /**
  * Adds the facts and problems of encryption to the status. A host on which no pair encrypts has none.
- *
- * @param upgraded whether this host still tolerates unencrypted public pairs because of its upgrade
  */
-record EncryptionStatus(Config config, EspSupport support, boolean upgraded) {
+record EncryptionStatus(Config config, EspSupport support, Upgrade upgrade) {
     void describe(List<Peer> peers, Function<Peer, PairStatus> status, NodeStatus.Builder to) {
         int encrypted = 0;
         int plain = 0;
@@ -41,9 +39,7 @@ record EncryptionStatus(Config config, EspSupport support, boolean upgraded) {
                 "encrypt",
                 config.text(Setting.ENCRYPT) + ": " + encrypted + " of " + peers.size() + " peers encrypted, "
                         + Xfrm.droppedUnencrypted() + " unencrypted packets dropped"
-                        + (upgraded
-                                ? "; since the upgrade, public pairs may use plain text until all are encrypted"
-                                : ""));
+                        + remarkOnUpgrade());
         support.problems().forEach(to::problem);
         if (support.limitsOffload() && plain > 0) {
             to.problem(
@@ -64,6 +60,15 @@ record EncryptionStatus(Config config, EspSupport support, boolean upgraded) {
                     .note("without a mesh key, any host can join and get keys")
                     .advise("remove insecure"));
         }
+    }
+
+    private String remarkOnUpgrade() {
+        if (upgrade.isOpen(config)) {
+            return "; since the upgrade, public pairs may use plain text until all are encrypted";
+        }
+        return upgrade.awaited().isEmpty() || config.isSet(Setting.ENCRYPT)
+                ? ""
+                : "; the upgrade resumes if one of these hosts returns: " + Problem.some(upgrade.awaited());
     }
 
     private static Optional<Problem> problem(Peer peer, PairStatus pair) {

@@ -61,6 +61,11 @@ public final class Upgrade {
         return facts.get(Fact.PUBLIC_PAIRS).indexOf(OPEN) == 0 && !config.isSet(Setting.ENCRYPT);
     }
 
+    /** Returns the names of the hosts whose return resumes the upgrade. */
+    List<String> awaited() {
+        return facts.get(Fact.PUBLIC_PAIRS).stream().skip(1).toList();
+    }
+
     /** Ends the upgrade for good, also for the hosts that are off. */
     void end() {
         store(ENDED, Stream.of());
@@ -82,7 +87,7 @@ public final class Upgrade {
      */
     boolean follow(Config config, List<Peer> peers, Predicate<Peer> isReady, Supplier<List<HostEntry>> members) {
         boolean isOpen = isOpen(config);
-        Set<String> awaited = facts.get(Fact.PUBLIC_PAIRS).stream().skip(1).collect(Collectors.toSet());
+        Set<String> awaited = Set.copyOf(awaited());
         if (config.isSet(Setting.ENCRYPT) || (!isOpen && awaited.isEmpty())) {
             return false;
         }
@@ -97,7 +102,7 @@ public final class Upgrade {
         // While a pair that has been encrypted is in trouble, an open upgrade would make it readable.
         if (!unready.isEmpty() && unready.stream().allMatch(isAwaited)) {
             store(OPEN, awaited.stream());
-            LOG.info("a host that has missed the upgrade is back; public pairs may use plain text until it encrypts");
+            LOG.info("a host that has missed the upgrade is back; public pairs may use plain text until all encrypt");
             return true;
         }
         Set<NodeName> done = peers.stream().map(Peer::name).collect(Collectors.toCollection(HashSet::new));

@@ -10,12 +10,12 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.Placeholder;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.FormerHost;
-import io.onlink.core.mesh.member.HostEntry;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.UnreachableRoutes;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.FactsFile;
+import io.onlink.core.state.FactsFile.Fact;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
@@ -66,6 +66,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private final TunnelSettings links;
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
+    private final FactsFile facts;
     private final HostRegister register;
     private final LostLans lostLans = new LostLans();
 
@@ -82,7 +83,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
      */
     private final Set<Prefix> withNodes = new HashSet<>();
 
-    /** Whether a pair has required encryption during this run, or will do so once its host is heard. */
+    /** Whether the settings or a pair have required encryption during this run, or a public pair before it. */
     private boolean required;
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
@@ -94,20 +95,17 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     public UnreachablePrefixes(
             Config config,
             TunnelSettings links,
-            StateDirectory state,
+            FactsFile facts,
             HostRegister register,
             Supplier<List<Ip>> nameServers) {
         this.config = config;
         this.links = links;
         this.required = config.encrypt() == Config.Encrypt.REQUIRE
                 || (config.encrypt() == Config.Encrypt.AUTO
-                        && Stream.concat(
-                                        register.members().stream().map(HostEntry::node),
-                                        register.former().stream().map(FormerHost::node))
-                                .anyMatch(host -> links.nodeIp().crossesInternet()
-                                        || host.nodeIp().crossesInternet()));
+                        && !facts.get(Fact.HAD_PUBLIC_PAIR).isEmpty());
         this.nameServers = nameServers;
-        this.file = ListFile.subnets(state);
+        this.file = ListFile.subnets(facts.directory());
+        this.facts = facts;
         this.register = register;
     }
 
@@ -157,6 +155,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     public Set<Prefix> desired(Dump dump, PeerView view) {
         List<Peer> peers = view.peers();
         required = required || peers.stream().anyMatch(Peer::requiresEncryption);
+        if (required && peers.stream().anyMatch(peer -> peer.isPublic() && peer.requiresEncryption())) {
+            facts.keep(Fact.HAD_PUBLIC_PAIR, List.of(true));
+        }
         NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
         peers.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
         underlay.put(links.nodeIp(), NODE_IP);

@@ -11,13 +11,16 @@ import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.member.Departure;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.Registers;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.rtnetlink.LinuxKernel;
@@ -59,7 +62,11 @@ class UnreachablePrefixesTest {
         TunnelSettings own = new TunnelSettings("tunl0", config.subnets(), NODE_IP, 0, "", true);
         register = Registers.in(state, InstantSource.system());
         UnreachablePrefixes prefixes = new UnreachablePrefixes(
-                config, own, StateDirectory.of(config.stateDir()), register, () -> List.of(Ip.parse("10.53.0.53")));
+                config,
+                own,
+                new FactsFile(StateDirectory.of(config.stateDir())),
+                register,
+                () -> List.of(Ip.parse("10.53.0.53")));
         prefixes.resolvedSeeds(() -> Set.of(Ipv4.parse("10.54.0.1")));
         return prefixes;
     }
@@ -111,9 +118,58 @@ class UnreachablePrefixesTest {
     @Test
     void startKeepsTheRouteOfEachPublicPeerBeforeItHearsThatPeer() throws Exception {
         Namespace.inside(() -> {
-            agent(OVERLAY + " --encrypt=require", "b 198.51.100.2 10.42.2.0/24");
+            meetPublicPeer(OVERLAY);
             agent(OVERLAY);
             assertThat(routes()).contains(TO_B);
+        });
+    }
+
+    /** The peer has a private address, as in another private network, and the register never hears of it. */
+    private void meetPublicPeer(String flags) throws Exception {
+        Peer b = new Peer(
+                new NodeName("b"),
+                Ipv4.parse("172.16.165.244"),
+                List.of(Prefix.parse("10.42.2.0/24")),
+                0,
+                Set.of(),
+                0,
+                List.of(),
+                SharedNat.NONE,
+                true,
+                PairMode.REQUIRE);
+        try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                UnreachablePrefixes prefixes = prefixes(flags)) {
+            reconciler(kernel).with(prefixes).reconcile(dump -> new PeerView(List.of(b), List.of()), dst -> true);
+        }
+    }
+
+    private void leave(String flags) throws Exception {
+        try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                UnreachablePrefixes prefixes = prefixes(flags)) {
+            prefixes.install(kernel);
+            assertThat(reconciler(kernel).with(prefixes).withdraw()).isEmpty();
+            prefixes.leave(true);
+        }
+    }
+
+    @Test
+    void routesForAPublicPeerOutlastRestartsAndLeavesUntilTheHostNamesOff() throws Exception {
+        Namespace.inside(() -> {
+            meetPublicPeer(OVERLAY);
+            leave(OVERLAY);
+            leave(OVERLAY);
+            assertThat(routes()).contains(TO_B);
+            leave(OVERLAY + " --encrypt=off");
+            assertThat(routes()).isEmpty();
+        });
+    }
+
+    @Test
+    void privateMeshThatHasTriedRequireKeepsNoRouteAfterALeave() throws Exception {
+        Namespace.inside(() -> {
+            agent(OVERLAY + " --encrypt=require", B);
+            leave(OVERLAY);
+            assertThat(routes()).isEmpty();
         });
     }
 
@@ -122,11 +178,7 @@ class UnreachablePrefixesTest {
     void leaveKeepsTheRoutesOnlyIfEncryptionWasRequired(String encrypt, String kept) throws Exception {
         Namespace.inside(() -> {
             agent("--encrypt=" + encrypt, B);
-            try (LinuxKernel kernel = LinuxKernel.open("tunl1");
-                    UnreachablePrefixes prefixes = prefixes("--encrypt=" + encrypt)) {
-                assertThat(reconciler(kernel).with(prefixes).withdraw()).isEmpty();
-                prefixes.leave(true);
-            }
+            leave("--encrypt=" + encrypt);
             assertThat(routes()).isEqualTo(kept);
             run("ip route flush proto 114");
             agent("--encrypt=" + encrypt);
