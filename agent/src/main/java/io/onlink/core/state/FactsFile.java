@@ -8,9 +8,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -58,14 +60,15 @@ public final class FactsFile {
          */
         PUBLIC_PAIRS,
         /**
-         * Set once a public pair has required encryption, so that later runs keep the unreachable routes for its
-         * subnets before they hear the peer. A cleanup after a leave clears it.
+         * Set once this host has had a public pair that should encrypt, so that later runs keep the unreachable
+         * routes for its subnets before they hear the peer. A cleanup after a leave clears it.
          */
         HAD_PUBLIC_PAIR
     }
 
     private final StateDirectory state;
 
+    private final Set<Fact> retried = EnumSet.noneOf(Fact.class);
     private volatile List<String> lines;
 
     /** Reads the state file {@code facts}. If the current user may not read it, every fact has no values. */
@@ -117,11 +120,18 @@ public final class FactsFile {
         state.now(FILE, directory -> write(fact, values));
     }
 
-    /** Like {@link #keep}, but repeats a failed write. Only one fact may use this: a write replaces the last. */
+    /** Like {@link #keep}, but does not wait for the disk, and repeats a failed write. */
     public synchronized void keepAndRetry(Fact fact, List<String> values) {
         if (!get(fact).equals(values)) {
             lines = with(lines, fact, values);
-            state.soon(FILE, directory -> write(fact, values));
+            retried.add(fact);
+            // A delayed write replaces the one before it, so each one has all of these facts.
+            List<Fact> all = List.copyOf(retried);
+            state.soon(FILE, directory -> {
+                for (Fact one : all) {
+                    write(one, get(one));
+                }
+            });
             state.hurry(FILE);
         }
     }

@@ -239,7 +239,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
         return InstantSource.system().instant().getEpochSecond();
     }
 
-    private synchronized void followUpgrade() {
+    private void followUpgrade() {
         if (knowsAllPeers && own.upgrade().follow(own.config(), report.peers(), this::isReady, loop.members)) {
             loop.passSoon.run();
         }

@@ -68,7 +68,8 @@ record EncryptionStatus(Config config, EspSupport support, Upgrade upgrade) {
         }
         return upgrade.awaited().isEmpty() || config.isSet(Setting.ENCRYPT)
                 ? ""
-                : "; the upgrade resumes if one of these hosts returns: " + Problem.some(upgrade.awaited());
+                : "; the upgrade resumes if one of these hosts returns on a public path:  "
+                        + Problem.some(upgrade.awaited());
     }
 
     private static Optional<Problem> problem(Peer peer, PairStatus pair) {

@@ -67,7 +67,7 @@ public final class Upgrade {
     }
 
     /** Ends the upgrade for good, also for the hosts that are off. */
-    void end() {
+    synchronized void end() {
         store(ENDED, Stream.of());
     }
 
@@ -85,7 +85,8 @@ public final class Upgrade {
      * @param isReady tests whether both ends of a pair encrypt
      * @param members gives the other hosts of the mesh, also those that are off
      */
-    boolean follow(Config config, List<Peer> peers, Predicate<Peer> isReady, Supplier<List<HostEntry>> members) {
+    synchronized boolean follow(
+            Config config, List<Peer> peers, Predicate<Peer> isReady, Supplier<List<HostEntry>> members) {
         boolean isOpen = isOpen(config);
         Set<String> awaited = Set.copyOf(awaited());
         if (config.isSet(Setting.ENCRYPT) || (!isOpen && awaited.isEmpty())) {

@@ -83,7 +83,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
      */
     private final Set<Prefix> withNodes = new HashSet<>();
 
-    /** Whether the settings or a pair have required encryption during this run, or a public pair before it. */
+    /** Whether the settings or a pair have required encryption during this run, or {@code auto} has a public pair. */
     private boolean required;
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
@@ -100,13 +100,24 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
             Supplier<List<Ip>> nameServers) {
         this.config = config;
         this.links = links;
-        this.required = config.encrypt() == Config.Encrypt.REQUIRE
-                || (config.encrypt() == Config.Encrypt.AUTO
-                        && !facts.get(Fact.HAD_PUBLIC_PAIR).isEmpty());
+        this.required = config.encrypt() == Config.Encrypt.REQUIRE;
         this.nameServers = nameServers;
         this.file = ListFile.subnets(facts.directory());
         this.facts = facts;
         this.register = register;
+        // The peers may have been off since this host came from 0.8.0, or from another value of the setting.
+        boolean knowsPublicHost = register.members().stream()
+                .anyMatch(host ->
+                        links.nodeIp().crossesInternet() || host.node().nodeIp().crossesInternet());
+        if (config.encrypt() == Config.Encrypt.AUTO
+                && (knowsPublicHost || !facts.get(Fact.HAD_PUBLIC_PAIR).isEmpty())) {
+            notePublicPair();
+        }
+    }
+
+    private void notePublicPair() {
+        required = true;
+        facts.keepAndRetry(Fact.HAD_PUBLIC_PAIR, List.of("true"));
     }
 
     /**
@@ -154,10 +165,11 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     @Override
     public Set<Prefix> desired(Dump dump, PeerView view) {
         List<Peer> peers = view.peers();
-        required = required || peers.stream().anyMatch(Peer::requiresEncryption);
-        if (required && peers.stream().anyMatch(peer -> peer.isPublic() && peer.requiresEncryption())) {
-            facts.keep(Fact.HAD_PUBLIC_PAIR, List.of(true));
+        boolean auto = config.encrypt() == Config.Encrypt.AUTO;
+        if (peers.stream().anyMatch(peer -> peer.isPublic() && (auto || peer.requiresEncryption()))) {
+            notePublicPair();
         }
+        required = required || peers.stream().anyMatch(Peer::requiresEncryption);
         NavigableMap<Ip, String> underlay = seedsAndGateways(config, dump);
         peers.forEach(peer -> underlay.put(peer.nodeIp(), NODE_IP));
         underlay.put(links.nodeIp(), NODE_IP);

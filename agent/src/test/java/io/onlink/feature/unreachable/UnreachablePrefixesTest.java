@@ -118,14 +118,14 @@ class UnreachablePrefixesTest {
     @Test
     void startKeepsTheRouteOfEachPublicPeerBeforeItHearsThatPeer() throws Exception {
         Namespace.inside(() -> {
-            meetPublicPeer(OVERLAY);
+            meetPublicPeer(OVERLAY, PairMode.REQUIRE);
             agent(OVERLAY);
             assertThat(routes()).contains(TO_B);
         });
     }
 
     /** The peer has a private address, as in another private network, and the register never hears of it. */
-    private void meetPublicPeer(String flags) throws Exception {
+    private void meetPublicPeer(String flags, PairMode mode) throws Exception {
         Peer b = new Peer(
                 new NodeName("b"),
                 Ipv4.parse("172.16.165.244"),
@@ -136,7 +136,7 @@ class UnreachablePrefixesTest {
                 List.of(),
                 SharedNat.NONE,
                 true,
-                PairMode.REQUIRE);
+                mode);
         try (LinuxKernel kernel = LinuxKernel.open("tunl1");
                 UnreachablePrefixes prefixes = prefixes(flags)) {
             reconciler(kernel).with(prefixes).reconcile(dump -> new PeerView(List.of(b), List.of()), dst -> true);
@@ -153,9 +153,23 @@ class UnreachablePrefixesTest {
     }
 
     @Test
-    void routesForAPublicPeerOutlastRestartsAndLeavesUntilTheHostNamesOff() throws Exception {
+    void routesForAPublicPeerThatIsOffSinceTheChangeToAutoOutlastLeaves() throws Exception {
         Namespace.inside(() -> {
-            meetPublicPeer(OVERLAY);
+            String overlay = "--overlay-cidr=10.42.0.0/16";
+            agent(overlay + " --encrypt=off", "b 198.51.100.2 10.42.2.0/24");
+            leave(overlay);
+            Files.delete(state.resolve("nodes"));
+            leave(overlay);
+            assertThat(routes()).contains(TO_B);
+        });
+    }
+
+    /** During an upgrade, a public pair only prefers encryption. */
+    @ParameterizedTest
+    @EnumSource(names = {"PREFER", "REQUIRE"})
+    void routesForAPublicPeerOutlastRestartsAndLeavesUntilTheHostNamesOff(PairMode mode) throws Exception {
+        Namespace.inside(() -> {
+            meetPublicPeer(OVERLAY, mode);
             leave(OVERLAY);
             leave(OVERLAY);
             assertThat(routes()).contains(TO_B);
