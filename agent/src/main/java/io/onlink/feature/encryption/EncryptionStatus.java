@@ -68,7 +68,7 @@ record EncryptionStatus(Config config, EspSupport support, Upgrade upgrade) {
         }
         return upgrade.awaited().isEmpty() || config.isSet(Setting.ENCRYPT)
                 ? ""
-                : "; the upgrade resumes if one of these hosts returns on a public path:  "
+                : "; the upgrade resumes if one of these hosts returns on a public path: "
                         + Problem.some(upgrade.awaited());
     }
 
