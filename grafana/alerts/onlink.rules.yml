@@ -135,12 +135,15 @@ groups:
             instance:onlink_name and on (job, instance) instance:onlink_down, "peer", "$1", "node", "(.*)")
       # Shared settings in which a host differs from the median of the named values. That is the majority's value, if one has it.
       # A default has to follow a named value too. An agent of 0.8.0 does not tell the two apart, so no default follows its values.
+      # For "mesh settings", the value is the number of the last change, and a host differs if it lacks the newest one.
       - record: instance:onlink_setting_differs
         expr: |-
           group by (job, instance, setting) ((
-            onlink_shared_setting_hash != on (job, setting) group_left () max by (job, setting) (
+            onlink_shared_setting_hash{setting!="mesh settings"} != on (job, setting) group_left () max by (job, setting) (
               onlink_shared_setting_hash
               <= on (job, setting) group_left () quantile by (job, setting) (0.5, onlink_shared_setting_hash))
+            or onlink_shared_setting_hash{setting="mesh settings"}
+              < on (job, setting) group_left () max by (job, setting) (onlink_shared_setting_hash)
             or onlink_default_setting_hash != on (job, setting) group_left () max by (job, setting) (
               onlink_shared_setting_hash and on (job, instance) onlink_default_setting_hash))
             unless on (job, instance) instance:onlink_stranger

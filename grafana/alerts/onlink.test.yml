@@ -1905,6 +1905,18 @@ tests:
         exp_samples:
           - { labels: '{instance="b", setting="udp"}', value: 1 }
           - { labels: '{instance="c", setting="udp"}', value: 1 }
+  - name: the hosts that lack the newest change of the mesh differ, even if they are the majority
+    interval: 1m
+    input_series:
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="a", setting="mesh settings"}', values: '3x3' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="b", setting="mesh settings"}', values: '2x3' }
+      - { series: 'onlink_shared_setting_hash{job="onlink", instance="c", setting="mesh settings"}', values: '2x3' }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: 'count by (instance) (ALERTS{alertname="OnlinkSettingDiffers"})'
+        exp_samples:
+          - { labels: '{instance="b"}', value: 1 }
+          - { labels: '{instance="c"}', value: 1 }
   - name: OnlinkSettingDiffers is silent during a change, and names one of two hosts
     interval: 1m
     input_series:

@@ -90,7 +90,7 @@ class ArchitectureTest {
             belongToAnyOf(SubnetAnswers.class, SubnetAckCodec.class);
 
     private static final List<String> CLIENTS =
-            List.of("AgentClient", "JobClient", "NamesClient", "ServicesClient", "WorkloadClient");
+            List.of("AgentClient", "JobClient", "NamesClient", "ServicesClient", "SettingsClient", "WorkloadClient");
     private static final Path PAGE = Path.of("..", "docs", "internals", "architecture.md");
 
     /** Commands run this code: that of the core's commands, the shared tools, and each feature's folder "command". */
@@ -324,7 +324,8 @@ class ArchitectureTest {
     @CsvSource({
         "jnr..,              io.onlink.linux..",
         "io.atomix..,        io.onlink.core.gossip",
-        "io.onlink.proto..,  io.onlink.[core.gossip|feature.rotation.protocol|feature.path.fallback|feature.report]..",
+        "io.onlink.proto..,  io.onlink.[core.gossip|feature.rotation.protocol|feature.path.fallback"
+                + "|feature.report|feature.meshsettings]..",
         "org.bouncycastle.., io.onlink.[base.crypto|base.key|feature.encryption.ipsec]",
         "io.micrometer..,    io.onlink.observe.metrics",
         "io.prometheus..,    io.onlink.observe.metrics",

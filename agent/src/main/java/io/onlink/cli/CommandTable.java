@@ -237,15 +237,23 @@ final class CommandTable {
                 new Command(
                         "set",
                         Command.CHANGE,
-                        with(PAGE, Options.ASSIGNMENTS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
+                        with(
+                                PAGE,
+                                Options.ASSIGNMENTS,
+                                Options.ALL_HOSTS,
+                                Options.DRY_RUN,
+                                Options.ANYWAY,
+                                Options.BRIEF,
+                                Options.APPROVER),
                         Outcome.of((call, outcome) -> SetCommand.set(call, outcome, preflight)),
                         """
-                        Change settings of this host safely.
+                        Change settings of this host or of all hosts safely.
                         Checks the change, edits the file, updates the firewall openings that Onlink has made, and restarts the agent. \
                         If that fails, it restores the old settings. For a setting that all hosts share, it prints the command for the others.
                         $ onlink set                    # the commands for metrics, IPv6, names and encryption
                         $ onlink set encrypt=prefer names=true
-                        $ onlink set seed+=172.16.0.7"""),
+                        $ onlink set seed+=172.16.0.7
+                        $ onlink set --all access=count allow='web-*:tcp/5432@db-*'"""),
                 new Command("reset", Command.TAKE_OUT, with(CLEANUP, Options.YES), ResetCommand::run, """
                         Leave the mesh for good, and delete this host's settings, key and state.
                         Tells the other hosts, also if the agent is stopped. If none answers, it says so first.
@@ -298,12 +306,20 @@ final class CommandTable {
                 new Command(
                         "unset",
                         Command.RARE,
-                        with(PAGE, Options.KEYS, Options.DRY_RUN, Options.ANYWAY, Options.BRIEF),
+                        with(
+                                PAGE,
+                                Options.KEYS,
+                                Options.ALL_HOSTS,
+                                Options.DRY_RUN,
+                                Options.ANYWAY,
+                                Options.BRIEF,
+                                Options.APPROVER),
                         Outcome.of((call, outcome) -> SetCommand.unset(call, outcome, preflight)),
                         """
-                        Return settings of this host to their defaults.
+                        Return settings to their defaults.
                         Works like 'onlink set'.
-                        $ onlink unset mtu"""),
+                        $ onlink unset mtu
+                        $ onlink unset --all encrypt"""),
                 new Command("cleanup", Command.RARE, CLEANUP, HostCommands::cleanup, """
                         Remove what a stopped agent left on this host.
                         $ onlink leave; onlink cleanup"""));

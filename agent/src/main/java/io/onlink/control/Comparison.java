@@ -96,6 +96,7 @@ record Comparison(
         Map<String, String> settings = withDefaults(report.settings());
         settings.remove(Setting.ENCRYPT.key());
         settings.remove(Report.TOKENS);
+        settings.remove(Report.OWN_SETTINGS);
         Set<String> defaults = new HashSet<>(report.defaults());
         if (!report.settings().containsKey(Setting.SHARED_RULES.key())) {
             defaults.add(Setting.SHARED_RULES.key());
@@ -114,6 +115,11 @@ record Comparison(
                 hashes.put(key, Integer.toUnsignedLong(value.hashCode()));
             }
         });
+        // The alert needs to know which host is behind, so this value is the number of the change.
+        String change = reported.getOrDefault(Report.MESH_SETTINGS, "").replaceAll("[^0-9]", "");
+        if (reported.containsKey(Report.MESH_SETTINGS)) {
+            hashes.put(Report.MESH_SETTINGS, change.isEmpty() ? 0 : Long.parseLong(change));
+        }
         return hashes;
     }
 
@@ -136,8 +142,19 @@ record Comparison(
         } else if (setting == Setting.AUTHORITY) {
             return List.of("give these hosts the same file authority.pub, and restart their agents");
         }
-        // A value that a user has chosen wins over any number of defaults.
+        // A value that a user has chosen wins over any number of defaults, but not over a value of the mesh.
         Map<String, List<String>> chosen = named.getOrDefault(key, Map.of());
+        boolean fromMesh =
+                (setting == Setting.ENCRYPT && values.containsKey("require") && !chosen.containsKey("require"))
+                        || (setting == Setting.SERVICE_HOSTS
+                                && values.keySet().stream()
+                                        .anyMatch(value -> !value.equals("none") && !chosen.containsKey(value)));
+        if (fromMesh) {
+            List<String> naming = chosen.values().stream().flatMap(List::stream).toList();
+            return naming.isEmpty()
+                    ? List.of()
+                    : List.of("to follow the mesh, run on " + Problem.some(naming) + ": onlink unset " + key);
+        }
         if (chosen.isEmpty()) {
             return List.of(
                     setting == Setting.OVERLAY_CIDR

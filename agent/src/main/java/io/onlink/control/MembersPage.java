@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,9 +66,22 @@ final class MembersPage {
                     .forEach(lines::add);
         });
         comparison.variations().forEach((key, values) -> lines.add(new Line("varies", key + ": " + variation(values))));
+        own(survey).forEach(lines::add);
         survey.relayed().forEach(lines::add);
         lines.add(new Line("encrypt", require(survey).text));
         return PageText.table(rows) + "\n" + PageText.aligned(lines.stream());
+    }
+
+    /** Names the hosts that keep their own values in place of the mesh's. */
+    private static Stream<Line> own(Survey survey) {
+        Map<String, List<String>> hosts = new TreeMap<>();
+        for (Host host : survey.withSubnets()) {
+            host.report()
+                    .map(report -> report.settings().get(Report.OWN_SETTINGS))
+                    .ifPresent(keys -> hosts.computeIfAbsent(keys, any -> new ArrayList<>())
+                            .add(host.name()));
+        }
+        return hosts.isEmpty() ? Stream.empty() : Stream.of(new Line("own", text(hosts)));
     }
 
     /** One host with dozens of subnets must not widen all rows. */
@@ -145,7 +159,7 @@ final class MembersPage {
                     "no",
                     plain,
                     "some traffic of " + Problem.some(plain)
-                            + " is not encrypted; to encrypt all traffic, run 'onlink set encrypt=require'");
+                            + " is not encrypted; to encrypt all traffic, run 'onlink set --all encrypt=require'");
         }
         if (!survey.off().isEmpty()) {
             return new Require(

@@ -23,9 +23,11 @@ import io.onlink.core.liveness.TunnelQuestions;
 import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.AgentContext;
 import io.onlink.core.loop.EventQueue;
+import io.onlink.core.loop.Gate;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.Reconciler;
 import io.onlink.core.route.plan.Carriers;
@@ -63,6 +65,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -77,7 +80,7 @@ import org.slf4j.LoggerFactory;
 final class Core {
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-    /** These are the settings at the start of this run. {@link #settings} has the present value of {@code encrypt}. */
+    /** These are the settings at the start of this run. {@link #settings} has the values that can change. */
     final Config config;
 
     final LiveConfig settings;
@@ -232,6 +235,7 @@ final class Core {
         startup.host().setUp(node.reconciler().with(startup.unreachable()), startup.links());
         Dump dump = startup.kernel().dump();
         node.observe(dump, this::offers);
+        node.advertise(this::features);
         startup.host().rememberCard(startup.memory().facts(), dump, startup.links());
         if (node.self().grant().namesKey() && !AdvertisementCodec.hasRoomForSignature(node.self())) {
             throw ExitException.config(
@@ -256,6 +260,14 @@ final class Core {
         return all;
     }
 
+    private Set<Feature> features(Set<Feature> advertised) {
+        Set<Feature> all = advertised;
+        for (Subsystem subsystem : subsystems) {
+            all = subsystem.advertise(all);
+        }
+        return all;
+    }
+
     /** Creates the gossip of this member. It sends nothing before {@link #start}. */
     Gossip gossip(Startup startup, Tunnel tunnel, EventRouter router) {
         GossipSettings settings = tunnel.node.gossipSettings();
@@ -271,6 +283,7 @@ final class Core {
      * @param paths gives a snapshot of the results of the path probes
      * @param probes gives their live results
      * @param liveness sends liveness probes through the tunnel
+     * @param gate says whether this host may admit new peers
      */
     Joined loop(
             Startup startup,
@@ -279,7 +292,8 @@ final class Core {
             EventRouter router,
             Supplier<PathFacts> paths,
             ProbeResults probes,
-            TunnelQuestions liveness)
+            TunnelQuestions liveness,
+            Gate gate)
             throws KernelException {
         PeerCacheFile peerCache = new PeerCacheFile(startup.memory().directory());
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
@@ -297,7 +311,8 @@ final class Core {
                         paths,
                         probes,
                         this::offers,
-                        startup.encryption()::updated,
+                        this::features,
+                        gate,
                         new SubnetAnswers(startup.register(), gossip.driver, newMesh, System.nanoTime()),
                         startup.autoSubnet().isPresent()
                                 ? "run 'onlink renumber' to choose another one"

@@ -6,6 +6,7 @@ import io.onlink.control.ControlApi;
 import io.onlink.control.MeshApi;
 import io.onlink.control.MeshWide;
 import io.onlink.core.liveness.TunnelQuestions;
+import io.onlink.core.loop.Gate;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.PathFacts;
@@ -32,7 +33,8 @@ public final class DryRun {
         Core core = new Core(new LiveConfig(config), version);
         return core.run(() -> {
             Startup startup = Startup.load(core, platform, new AtomicReference<>());
-            ControlApi api = core.api(startup, status -> FeaturePages.endpoints(config, Optional::empty, status));
+            ControlApi api =
+                    core.api(startup, status -> FeaturePages.endpoints(core.settings, Optional::empty, status));
             api.open();
             core.add(new HiddenServers(config, startup.linux(), Path.of("/"), core.history));
             var unused = core.settle(startup);
@@ -41,7 +43,14 @@ public final class DryRun {
             EventRouter router = core.router(startup);
             Core.Gossip gossip = core.gossip(startup, tunnel, router);
             Core.Joined mesh = core.loop(
-                    startup, tunnel, gossip, router, () -> PathFacts.NONE, PathFacts.NONE, TunnelQuestions.NONE);
+                    startup,
+                    tunnel,
+                    gossip,
+                    router,
+                    () -> PathFacts.NONE,
+                    PathFacts.NONE,
+                    TunnelQuestions.NONE,
+                    Gate.OPEN);
             Roster roster = core.add(new Roster(self, startup.register(), false, () -> false, true));
             MeshApi meshApi = core.add(new MeshApi(
                     api::status,

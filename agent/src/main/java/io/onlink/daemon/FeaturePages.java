@@ -1,12 +1,14 @@
 package io.onlink.daemon;
 
-import io.onlink.base.config.Config;
 import io.onlink.base.http.Endpoint;
 import io.onlink.core.status.NodeStatus;
+import io.onlink.extension.LiveConfig;
 import io.onlink.feature.access.AccessPage;
 import io.onlink.feature.encryption.Encryption;
 import io.onlink.feature.encryption.ModePage;
 import io.onlink.feature.encryption.RekeyPage;
+import io.onlink.feature.meshsettings.SettingsChange;
+import io.onlink.feature.meshsettings.SettingsPage;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.NameService;
 import io.onlink.feature.names.NamesPage;
@@ -30,19 +32,27 @@ public record FeaturePages(
         PathSubsystem paths,
         Workloads workloads,
         Rotations rotations,
+        SettingsChange meshSettings,
         HostNames hostNames,
         Optional<NameService> nameService) {
     /** Returns the endpoints. They are served from the start, while {@code joined} is still empty. */
     public static List<Endpoint> endpoints(
-            Config config, Supplier<Optional<FeaturePages>> joined, Supplier<NodeStatus> status) {
+            LiveConfig settings, Supplier<Optional<FeaturePages>> joined, Supplier<NodeStatus> status) {
         return Stream.of(
                         ServicesPage.endpoints(() -> joined.get().map(FeaturePages::services)),
-                        AccessPage.endpoints(config, status),
+                        AccessPage.endpoints(settings::get, status),
                         RekeyPage.endpoints(() -> joined.get().map(FeaturePages::encryption), status),
                         ModePage.endpoints(() -> joined.get().map(FeaturePages::encryption)),
-                        PingPage.endpoints(config, status, () -> joined.get().map(FeaturePages::paths)),
+                        PingPage.endpoints(
+                                settings.get(), status, () -> joined.get().map(FeaturePages::paths)),
                         WorkloadPage.endpoints(() -> joined.get().flatMap(parts -> parts.workloads.page())),
-                        new KeysApi(() -> joined.get().map(FeaturePages::rotations)).endpoints(),
+                        new KeysApi(
+                                        () -> joined.get().map(FeaturePages::rotations),
+                                        path -> joined.get()
+                                                .map(parts -> SettingsPage.job(parts.meshSettings, path))
+                                                .orElse(null))
+                                .endpoints(),
+                        SettingsPage.endpoints(() -> joined.get().map(FeaturePages::meshSettings)),
                         NamesPage.endpoints(
                                 () -> joined.get().map(FeaturePages::hostNames),
                                 () -> joined.get().flatMap(FeaturePages::nameService)))

@@ -112,6 +112,11 @@ public final class Node {
         self = self.offering(ofLinks, offers.apply(ofLinks));
     }
 
+    /** Adds the feature bits that depend on stored state, so that the first advertisement has them already. */
+    void advertise(UnaryOperator<Set<Feature>> features) {
+        self = self.featuring(features.apply(self.features()));
+    }
+
     /** Returns the first advertisement of this run. */
     public Advertisement self() {
         return self;

@@ -103,7 +103,7 @@ record SearchRun(Core core, Startup loaded, EventRouter router) {
         try {
             loaded.unreachable().install(loaded.kernel());
             boolean unused = followsSeed();
-            if (EarlyAccess.restore(loaded.config())) {
+            if (EarlyAccess.restore(core.settings.get())) {
                 LOG.info("the access rules were missing; wrote them");
             }
         } catch (KernelException e) {

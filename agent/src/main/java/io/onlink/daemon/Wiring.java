@@ -23,7 +23,7 @@ import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.extension.Subsystem;
-import io.onlink.feature.access.AccessControl;
+import io.onlink.feature.access.AccessSwitch;
 import io.onlink.feature.boot.AccessGap;
 import io.onlink.feature.boot.BootSettings;
 import io.onlink.feature.boot.EarlyWorkloads;
@@ -44,6 +44,10 @@ import io.onlink.feature.hostcheck.HostChecks;
 import io.onlink.feature.hostcheck.NeighbourCheck;
 import io.onlink.feature.kubernetes.Cluster;
 import io.onlink.feature.lan.LanReport;
+import io.onlink.feature.meshsettings.Consequences;
+import io.onlink.feature.meshsettings.MeshSettings;
+import io.onlink.feature.meshsettings.SettingsChange;
+import io.onlink.feature.meshsettings.SettingsOrders;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.HostsFile;
 import io.onlink.feature.names.NameService;
@@ -71,6 +75,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -97,10 +102,19 @@ final class Wiring {
         }
         Startup loaded = Startup.load(core, Platform.HOST, carryover.foundAddress);
 
+        ListFile<String> stored = ListFile.settings(loaded.memory().directory());
+        MeshSettings meshSettings = core.add(new MeshSettings(
+                core.settings,
+                new Stored<>(stored.last(), stored::keepNow),
+                loaded.keys().keyring(),
+                loaded.grants().authority(),
+                history,
+                events::pathsChanged));
+
         // The choice of a subnet can take long, so these parts run before it. They get the later ones from "joined".
         AtomicReference<@Nullable FeaturePages> pages = new AtomicReference<>();
         Supplier<Optional<FeaturePages>> joined = () -> Optional.ofNullable(pages.get());
-        ControlApi api = core.api(loaded, status -> FeaturePages.endpoints(config, joined, status));
+        ControlApi api = core.api(loaded, status -> FeaturePages.endpoints(core.settings, joined, status));
         if (config.kubernetes()) {
             Runnable withdraw = () -> joined.get()
                     .ifPresentOrElse(parts -> parts.workloads().leave(false), () -> Workloads.removeFiles(config));
@@ -108,7 +122,7 @@ final class Wiring {
                     config, new Cluster.Loop(api::isReady, events::deleted, events::stop, withdraw), history));
         }
         if (carryover.accessGap.isEmpty()) {
-            carryover.accessGap = AccessGap.find(config);
+            carryover.accessGap = AccessGap.find(core.settings.get());
         }
         carryover.accessGap.ifPresent(core::add);
         api.open();
@@ -130,8 +144,8 @@ final class Wiring {
 
         // These parts decide which packets may pass, and on which carrier. They must exist before the tunnel does.
         ListFile<String> drained = ListFile.drained(disk);
-        Services services = core.add(
-                new Services(config, subnets, new Stored<>(drained.last(), drained::keepNow), events::pathsChanged));
+        Services services = core.add(new Services(
+                core.settings::get, subnets, new Stored<>(drained.last(), drained::keepNow), events::pathsChanged));
         services.local().restartBy(() -> core.subsystems().stream().noneMatch(Subsystem::isBusy), core::restart);
 
         PacketGuard guard = core.add(PacketGuard.choose(config, subnets, history));
@@ -148,12 +162,10 @@ final class Wiring {
                         startup.encryption().esp()::limitsOffload,
                         history)
                 .map(core::add);
-        Optional<AccessControl> access =
-                AccessControl.of(config, subnets, guarded, history).map(core::add);
-        if (access.isPresent()) {
-            access.get().watchContainers(linux.dump(), events::pathsChanged);
-        }
-        BootSettings.keep(config, subnets, disk);
+        AccessSwitch.Host forAccess =
+                new AccessSwitch.Host(subnets, guarded, services.local()::running, events::pathsChanged);
+        AccessSwitch access = core.add(new AccessSwitch(core.settings::get, forAccess, linux.dump(), history));
+        core.add(BootSettings.keeper(() -> access.enforceable(core.settings.get()), subnets, disk));
         core.add(EarlyWorkloads.keeper(config, subnets, disk));
 
         CarrierSetup carrierSetup = new CarrierSetup(config, startup.kernel(), linux);
@@ -195,12 +207,7 @@ final class Wiring {
                 HostChecks.open(config, links, carriers, startup.memory().facts(), paths::forwarding, history));
 
         List<Protection> protections = protections(
-                fastPath,
-                access,
-                services,
-                encryption,
-                guard,
-                List.of(otherNics, relaying.relay(), workloads.transit()));
+                fastPath, access, encryption, guard, List.of(otherNics, relaying.relay(), workloads.transit()));
         Core.Tunnel tunnel = core.setUpTunnel(startup, carriers, protections);
         links.subnet(Family.IPV4)
                 .ifPresent(subnet -> api.tunnelIsUp(subnet.tunnelAddress().v4()));
@@ -209,7 +216,7 @@ final class Wiring {
         Advertisement self = tunnel.node().self();
         Core.Gossip gossip = core.gossip(startup, tunnel, router);
         GossipDriver driver = gossip.driver();
-        Core.Joined mesh = core.loop(startup, tunnel, gossip, router, paths::table, paths, paths);
+        Core.Joined mesh = core.loop(startup, tunnel, gossip, router, paths::table, paths, paths, meshSettings);
         HostRegister register = startup.register();
         Optional<Authority> authority = startup.grants().authority();
 
@@ -229,9 +236,11 @@ final class Wiring {
         Self own = new Self(entry, startup.nodeKey(), config.acceptKeys() && !config.insecure(), authority);
         Rotations.Loop forRotations =
                 new Rotations.Loop(events::pathsChanged, events::leave, register, startup.exclusions());
-        Rotations rotations = core.add(new Rotations(own, startup.keys(), disk, forRotations, history));
+        SettingsOrders settingsOrders =
+                new SettingsOrders(meshSettings, consequences(access, encryption), new Random());
+        Rotations rotations = core.add(new Rotations(own, startup.keys(), disk, forRotations, settingsOrders, history));
         TokenReport tokens = core.add(new TokenReport(config.stateDir(), InstantSource.system()));
-        authority.ifPresent(trusted -> core.add(new GrantReport(config, trusted, self)));
+        authority.ifPresent(trusted -> core.add(new GrantReport(core.settings::get, trusted, self)));
 
         Peer named = new Peer(self.name(), self.nodeIp(), subnets, 0, self.features());
         HostNames hostNames = core.add(new HostNames(
@@ -245,12 +254,20 @@ final class Wiring {
                 api::status,
                 () -> gossip.sockets().counters().unknownKeys().keySet(),
                 roster,
-                () -> tokens.addTo(
-                        MeshWide.of(core.settings.get(), startup.keys().keyring(), authority)),
+                () -> meshSettings.addTo(tokens.addTo(
+                        MeshWide.of(core.settings.get(), startup.keys().keyring(), authority))),
                 () -> MeshWide.defaults(core.settings.get()),
                 paths,
                 driver.delivery()::send));
-        pages.set(new FeaturePages(services, encryption, paths, workloads, rotations, hostNames, nameService));
+        pages.set(new FeaturePages(
+                services,
+                encryption,
+                paths,
+                workloads,
+                rotations,
+                new SettingsChange(settingsOrders),
+                hostNames,
+                nameService));
         api.joined(new ControlApi.Member(
                 roster, meshApi, checks::forwards, workloads::page, () -> traffic(guard, fastPath)));
 
@@ -266,19 +283,19 @@ final class Wiring {
     /** Returns the protections in the order in which each pass widens them. The fast path skips all later ones. */
     private static List<Protection> protections(
             Optional<FastPath> fastPath,
-            Optional<AccessControl> access,
-            Services services,
+            AccessSwitch access,
             Encryption encryption,
             PacketGuard guard,
             List<Protection> others) {
         return Stream.of(
-                        fastPath.stream(),
-                        access.map(rules -> rules.protection(services.local()::running)).stream(),
-                        Stream.of(encryption),
-                        guard.protections().stream(),
-                        others.stream())
+                        fastPath.stream(), Stream.of(access, encryption), guard.protections().stream(), others.stream())
                 .<Protection>flatMap(stage -> stage)
                 .toList();
+    }
+
+    private static Consequences consequences(AccessSwitch access, Encryption encryption) {
+        return new Consequences(
+                access::risks, () -> encryption.tryOut(Config.Encrypt.REQUIRE), encryption::endTrial, access::obstacle);
     }
 
     /** Returns the traffic with each peer: the counts of the packet guard plus those of the fast path. */

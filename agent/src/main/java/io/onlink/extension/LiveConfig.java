@@ -6,15 +6,22 @@ import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Holds the settings of a running agent. Only {@code encrypt} can change without a restart. It is thread-safe. */
+/**
+ * Holds the settings of a running agent. The values of {@code onlink set --all} and this host's own value of
+ * {@code encrypt} can change without a restart. It is thread-safe.
+ */
 public final class LiveConfig {
     private static final List<Setting> CHANGEABLE = List.of(Setting.ENCRYPT);
 
+    private volatile Config own;
+    private UnaryOperator<Config> mesh = UnaryOperator.identity();
     private volatile Config config;
 
     public LiveConfig(Config first) {
+        this.own = first;
         this.config = first;
     }
 
@@ -23,8 +30,20 @@ public final class LiveConfig {
         return CHANGEABLE.containsAll(before.differences(after));
     }
 
+    /** Returns the settings in force. It returns the same object until they change. */
     public Config get() {
         return config;
+    }
+
+    /** Returns the settings without the values of the mesh. */
+    public Config own() {
+        return own;
+    }
+
+    /** Takes the function that adds the mesh's present values to this host's own settings. */
+    public synchronized void followMesh(UnaryOperator<Config> values) {
+        mesh = values;
+        config = mesh.apply(own);
     }
 
     /** Returns the settings that a restart would have: those of the file, and this run's flags and variables. */
@@ -50,11 +69,12 @@ public final class LiveConfig {
         Config next = reread();
         boolean sameValues = Stream.of(Setting.values())
                 .allMatch(setting ->
-                        CHANGEABLE.contains(setting) || config.text(setting).equals(next.text(setting)));
+                        CHANGEABLE.contains(setting) || own.text(setting).equals(next.text(setting)));
         if (!sameValues || !needsNoRestart(config, next) || !acceptable.test(next)) {
             return false;
         }
-        config = next;
+        own = next;
+        config = mesh.apply(next);
         return true;
     }
 }

@@ -6,6 +6,7 @@ import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
 import io.onlink.linux.model.KernelException;
@@ -13,6 +14,7 @@ import io.onlink.observe.metrics.Readings;
 import io.onlink.observe.metrics.Source;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A subsystem is a part of the agent that runs beside the loop. It learns what the loop has done from the report of
@@ -22,6 +24,11 @@ public interface Subsystem extends Source, AutoCloseable {
     /** Adds this subsystem's offers to what this host advertises. Each pass calls this, so it must not block. */
     default Attachment offer(Attachment attachment) {
         return attachment;
+    }
+
+    /** Returns the advertised features with this subsystem's present bits. Each pass calls this. */
+    default Set<Feature> advertise(Set<Feature> features) {
+        return features;
     }
 
     /** Receives this run's first advertisement. The agent then calls {@link #offer} again, and publishes it. */

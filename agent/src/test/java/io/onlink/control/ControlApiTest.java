@@ -58,7 +58,7 @@ class ControlApiTest {
                 subsystems,
                 seeds,
                 Optional.empty(),
-                status -> FeaturePages.endpoints(config, Optional::empty, status),
+                status -> FeaturePages.endpoints(new LiveConfig(config), Optional::empty, status),
                 watchdog,
                 metrics,
                 history);
@@ -109,7 +109,7 @@ class ControlApiTest {
     }
 
     @Test
-    void usersGetOnlyThePagesOfSixCommands(@TempDir Path run) throws Exception {
+    void usersGetOnlyThePagesOfSevenCommands(@TempDir Path run) throws Exception {
         Config config =
                 FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--http=off", "--run-dir=" + run), Map.of());
         AgentMetrics metrics = new AgentMetrics("0", "0", 0);
@@ -124,8 +124,8 @@ class ControlApiTest {
                             .strip()
                             .split("Available: ", 2)[1]
                             .split(", "))
-                    .allMatch(page ->
-                            page.matches("GET /v1/(status|table|watch|check|members|services|paths|ping|ip)\\b.*"));
+                    .allMatch(page -> page.matches("GET /v1/(status|table|watch|check|members|services|paths|ping|ip"
+                            + "|mesh-settings)\\b.*"));
         }
     }
 }

@@ -17,6 +17,7 @@ import io.onlink.feature.rotation.protocol.Coordinator;
 import io.onlink.feature.rotation.protocol.Forgettings;
 import io.onlink.feature.rotation.protocol.Hosts;
 import io.onlink.feature.rotation.protocol.KeyStore;
+import io.onlink.feature.rotation.protocol.NoPassenger;
 import io.onlink.feature.rotation.protocol.Orders;
 import io.onlink.feature.rotation.protocol.Recipient;
 import io.onlink.feature.rotation.protocol.RotationIo;
@@ -53,7 +54,7 @@ final class SimOrders implements RotationIo, KeyStore, Recipient.Listener {
         HostEntry own = new HostEntry(KnownNode.of(run, 0), HostEntry.State.ALIVE, run.boot());
         Self self = new Self(own, host.nodeKey, false, Optional.empty());
         Hosts hosts = new Hosts(host.name, register, new Forgettings(host.files.forgotten()), bans);
-        Recipient recipient = new Recipient(self, this, hosts, this, this);
+        Recipient recipient = new Recipient(self, this, hosts, this, this, new NoPassenger());
         Orders orders = new Orders(self, hosts, recipient, this, world.random().split());
         this.parts = new Coordinator.Parts(self, this, hosts, recipient, orders, () -> 0);
         this.coordinator = new Coordinator(parts, world.random().split());

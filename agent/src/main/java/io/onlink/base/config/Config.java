@@ -125,6 +125,71 @@ public record Config(
         effective = List.copyOf(effective);
     }
 
+    /**
+     * Returns these settings with valid values of the mesh for {@code access}, {@code allow}, {@code service-hosts} or
+     * {@code encrypt}. Such values do not count as {@link #isSet set}.
+     */
+    public Config with(Map<Setting, String> values, Origin origin) {
+        List<Effective> lines = effective.stream()
+                .map(line -> values.containsKey(line.setting)
+                        ? new Effective(line.setting, values.getOrDefault(line.setting, ""), origin)
+                        : line)
+                .toList();
+        return new Config(
+                nodeName,
+                nodeIp,
+                publicIp,
+                privateNetwork,
+                subnets,
+                autoSubnet,
+                lans,
+                acceptLans,
+                seeds,
+                ephemeral,
+                overlay,
+                overlayUnreachable,
+                minPrefixLength,
+                authority,
+                grant,
+                bind,
+                gossipPort,
+                keyFile,
+                insecure,
+                acceptKeys,
+                http,
+                metricsPeerSeries,
+                tunnel,
+                mtu,
+                bridge,
+                masquerade,
+                forwardRules,
+                names,
+                cni,
+                kubernetes,
+                ValueParser.choice(Encrypt.class, values.getOrDefault(Setting.ENCRYPT, text(Setting.ENCRYPT))),
+                carriers,
+                nexthops,
+                guard,
+                probe,
+                pathMtu,
+                hold,
+                massDepartureShare,
+                resync,
+                viewMaxAge,
+                onStop,
+                ipForward,
+                runDir,
+                stateDir,
+                logFormat,
+                logLevel,
+                lines);
+    }
+
+    /** Returns whether the value of this setting comes from {@code onlink set --all}. */
+    public boolean isFromMesh(Setting setting) {
+        return effective.stream().anyMatch(line -> line.setting == setting && line.origin.kind() == Origin.Kind.MESH);
+    }
+
     /** Whether this node has a subnet of the family, or is going to choose one. */
     public boolean has(Family family) {
         return !family.among(subnets.isEmpty() && autoSubnet.isPresent() ? overlay : subnets)
@@ -331,7 +396,7 @@ public record Config(
     public record Effective(Setting setting, String value, Origin origin) {
         /** Whether it was not given by flag, environment or file. */
         public boolean isDefault() {
-            return origin.kind() == Origin.Kind.DEFAULT;
+            return origin.kind() == Origin.Kind.DEFAULT || origin.kind() == Origin.Kind.MESH;
         }
 
         /** Whether it comes from a flag or the environment, so that the file has no effect on it. */

@@ -16,6 +16,8 @@ public record Origin(Kind kind, String text) {
         SERVICE_VARIABLE,
         FILE,
         DEFAULT,
+        /** A value of {@code onlink set --all}, which takes the place of the default. */
+        MESH,
         /** A value that stands in for a missing one, so that the other settings can be checked. */
         EXAMPLE
     }
@@ -33,6 +35,10 @@ public record Origin(Kind kind, String text) {
 
     public static Origin serviceVariable(String name, Path file) {
         return new Origin(Kind.SERVICE_VARIABLE, variable(name) + " in " + file);
+    }
+
+    public static Origin mesh(String text) {
+        return new Origin(Kind.MESH, text);
     }
 
     static Origin file(String place) {

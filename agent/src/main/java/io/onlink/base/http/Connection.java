@@ -85,7 +85,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
             }
         });
         pipeline.addLast(new HttpServerCodec(new HttpDecoderConfig()
-                .setMaxInitialLineLength(Limits.REQUEST_LINE)
+                .setMaxInitialLineLength(router.maxRequestLine())
                 .setMaxHeaderSize(Limits.HEADERS)
                 .setMaxChunkSize(Limits.READ)));
         // Holds back pipelined requests until the previous one is current.
@@ -159,7 +159,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void refuse(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof TooLongHttpLineException) {
-            refuse(ctx, 414, "The request line is longer than " + Limits.REQUEST_LINE + " bytes.");
+            refuse(ctx, 414, "The request line is longer than " + router.maxRequestLine() + " bytes.");
         } else if (cause instanceof TooLongHttpHeaderException) {
             refuse(ctx, 431, "The headers are longer than " + Limits.HEADERS + " bytes.");
         } else {

@@ -49,6 +49,13 @@ final class Router {
         return new Router(endpoints.stream().filter(Endpoint::overTcp).toList());
     }
 
+    /** Returns the longest request line in bytes. Only the control socket has endpoints for POST. */
+    int maxRequestLine() {
+        return endpoints.stream().anyMatch(endpoint -> endpoint.serves("POST"))
+                ? Limits.COMMAND_LINE
+                : Limits.REQUEST_LINE;
+    }
+
     /** Answers a request; unknown paths with 404, other methods with 405. Never throws. */
     CompletionStage<Response> answer(String method, String uri, String accept) {
         Optional<String> reason = refusal.get();

@@ -21,6 +21,7 @@ public final class UserPages {
             "/v1/table/",
             "/v1/watch/",
             "/v1/check",
+            "/v1/mesh-settings",
             "/v1/ip/",
             "/v1/services",
             "/v1/services.json",

@@ -34,6 +34,9 @@ import io.onlink.feature.boot.BootSettings;
 import io.onlink.feature.encryption.EspSupport;
 import io.onlink.feature.grants.command.token.Tokens;
 import io.onlink.feature.hostcheck.command.HostFirewall;
+import io.onlink.feature.meshsettings.MeshValues;
+import io.onlink.feature.meshsettings.SettingsLine;
+import io.onlink.feature.meshsettings.command.SettingsClient;
 import io.onlink.feature.names.HostNames;
 import io.onlink.feature.names.command.ResolverService;
 import io.onlink.feature.names.command.RootFiles;
@@ -76,7 +79,9 @@ public final class HostCommands {
         Optional<Setting> only = call.values(Options.KEY).isEmpty()
                 ? Optional.empty()
                 : Optional.of(HostSettings.setting(call.value(Options.KEY, "")));
-        Config config = new ConfigReader().read(AgentLookup.flags(call), call.environment());
+        Config own = new ConfigReader().read(AgentLookup.flags(call), call.environment());
+        Optional<SettingsLine> mesh = SettingsClient.line(own);
+        Config config = mesh.map(line -> line.over(own)).orElse(own);
         Map<String, Object> settings = new LinkedHashMap<>();
         for (Config.Effective line : config.effective()) {
             if (only.orElse(line.setting()) == line.setting()) {
@@ -88,6 +93,12 @@ public final class HostCommands {
                     call.out().println(only.isPresent() ? line.value() : line);
                 }
             }
+        }
+        if (only.isEmpty() && !call.wantsJson()) {
+            mesh.map(SettingsLine::values)
+                    .filter(values -> !values.equals(MeshValues.NONE))
+                    .ifPresent(values ->
+                            call.out().println("# This command restores the mesh's settings: " + values.command()));
         }
         outcome.put("settings", settings);
         return call.written(only.isPresent() ? 0 : check(config, call, outcome));
@@ -139,7 +150,7 @@ public final class HostCommands {
     public static Config checkedSettings(Invocation call) throws ConfigException, ExitException {
         // For these two settings, --fix gives the service more rights. So no agent may choose them.
         List<String> flags = AgentLookup.flags(call, Setting.CNI, Setting.FAST_PATH);
-        return new ConfigReader().readWithAnySubnet(flags, call.environment());
+        return SettingsClient.withMesh(new ConfigReader().readWithAnySubnet(flags, call.environment()));
     }
 
     public static int doctor(Invocation call) throws ConfigException, ExitException {

@@ -49,6 +49,14 @@ public record Assignment(Setting setting, String operator, List<String> values) 
         return assignment;
     }
 
+    /** Throws if {@code next} would replace a value that an earlier argument has given. */
+    static void refuseSecond(Assignment next, List<Assignment> earlier) throws ExitException {
+        if (!next.isRelative() && earlier.stream().anyMatch(one -> one.setting == next.setting)) {
+            throw ExitException.config(
+                    "set: " + next.setting.key() + " is given twice; commas separate the values of a list");
+        }
+    }
+
     /** Whether the result depends on the present values. */
     boolean isRelative() {
         return !operator.isEmpty();

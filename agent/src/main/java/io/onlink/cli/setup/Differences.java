@@ -5,9 +5,12 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.cli.admin.Invitation;
+import io.onlink.command.call.Options;
 import io.onlink.command.client.AgentClient;
 import io.onlink.control.MeshWide;
+import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.meshsettings.command.SettingsClient;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,10 +28,27 @@ final class Differences {
     /** Compares with the members if they answer, because a stored invitation may be out of date. Otherwise it compares with the invitation. */
     static void print(Config own, Invitation invitation, PrintStream out) {
         Map<String, List<String>> mesh = AgentClient.at(own.location()).settingsOfMembers();
-        Map<String, String> values = MeshWide.settings(own);
+        Map<String, String> values = MeshWide.settings(SettingsClient.withMesh(own));
         values.putIfAbsent(Setting.SHARED_RULES.key(), "false");
-        lines(values, mesh.isEmpty() ? settings(invitation) : mesh, !mesh.isEmpty())
-                .forEach(out::println);
+        List<String> lines =
+                lines(values, mesh.isEmpty() ? settings(invitation) : mesh, !mesh.isEmpty(), sharedRules(invitation));
+        lines.forEach(out::println);
+        AgentClient.at(own.location()).problems().stream()
+                .filter(problem -> problem.code() == Code.MESH_SETTINGS && problem.isNote())
+                .forEach(problem -> out.println("note: " + problem));
+    }
+
+    /** Returns the arguments for the inviter's rules. A new host has counted nothing, so they need --force. */
+    private static List<String> sharedRules(Invitation invitation) {
+        List<String> words = new ArrayList<>();
+        for (Setting setting : List.of(Setting.ACCESS, Setting.ALLOW)) {
+            if (!invitation.values(setting).isEmpty()) {
+                words.add(Problem.word(setting.key() + "=" + String.join(",", invitation.values(setting))));
+            }
+        }
+        words.addAll(
+                invitation.values(Setting.ACCESS).contains("enforce") ? List.of(Options.ANYWAY.name()) : List.of());
+        return words;
     }
 
     /**
@@ -37,8 +57,10 @@ final class Differences {
      *
      * @param mesh for each key, the values of the other hosts
      * @param asked whether the values come from members, and not from the invitation
+     * @param rules what the command needs besides {@code shared-rules=true}, which alone would copy no rule
      */
-    static List<String> lines(Map<String, String> own, Map<String, List<String>> mesh, boolean asked) {
+    static List<String> lines(
+            Map<String, String> own, Map<String, List<String>> mesh, boolean asked, List<String> rules) {
         List<String> lines = new ArrayList<>();
         List<String> words = new ArrayList<>();
         own.forEach((key, value) -> {
@@ -59,6 +81,9 @@ final class Differences {
                         "note: the other hosts differ in the setting " + key + "; 'onlink members' shows their values");
             }
         });
+        if (words.contains(Setting.SHARED_RULES.key() + "=true")) {
+            words.addAll(rules);
+        }
         if (!words.isEmpty()) {
             lines.add("To use those values here, run: onlink set " + String.join(" ", words));
         }

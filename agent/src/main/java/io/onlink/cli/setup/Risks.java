@@ -11,6 +11,7 @@ import io.onlink.command.client.LiveStatus;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.ClaimPolicy;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.ListFile;
@@ -18,6 +19,8 @@ import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Problem;
+import io.onlink.feature.access.LockOut;
+import io.onlink.feature.access.Senders;
 import io.onlink.feature.carrier.Selection;
 import io.onlink.feature.grants.Authority;
 import io.onlink.feature.lan.Lans;
@@ -146,6 +149,19 @@ record Risks(Config before, Config after, Optional<Authority> authority) {
                 "unset",
                 "key");
         return risks;
+    }
+
+    /** Returns the connections that the change of the access rules would cut on this host. */
+    static List<String> lockOut(Config before, Config after) {
+        if (after.access() != Config.AccessMode.ENFORCE) {
+            return List.of();
+        }
+        Mesh mesh = Mesh.read(before);
+        Senders senders = Senders.of(mesh.peers.stream()
+                .map(advert -> new Peer(advert.name(), advert.nodeIp(), advert.subnets()))
+                .toList());
+        return new LockOut(before, after, before.autoSubnet().isPresent() ? mesh.ownSubnets : before.subnets(), senders)
+                .risks();
     }
 
     /** The risks that follow from the present state of the other hosts. */

@@ -76,6 +76,13 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
                     .println("note: the settings of " + Problem.some(unknown)
                             + " are not known; when 'onlink members' shows them, run this command again");
         }
+        print(command(settings), differing, unknown, peers);
+    }
+
+    /** Prints the line that runs a command on these hosts, if any. It names {@code unknown} as not changed. */
+    void print(String command, List<Answers.OtherHost> hosts, List<NodeName> unknown, List<Advertisement> peers)
+            throws ExitException {
+        List<Answers.OtherHost> differing = new ArrayList<>(hosts);
         if (!differing.isEmpty()) {
             Set<NodeName> shortLived = peers.stream()
                     .filter(Advertisement::isEphemeral)
@@ -85,7 +92,7 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
             List<NodeName> names =
                     differing.stream().map(Answers.OtherHost::name).toList();
             call.out().println("To do the same on " + Problem.some(names) + ", run this where you can log in to them:");
-            call.out().println("    " + line(settings, differing, unknown, shortLived));
+            call.out().println("    " + line(command, differing, unknown, shortLived));
         }
     }
 
@@ -94,8 +101,7 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
      * failure of {@code onlink set}, because the change may harm those hosts too. Ctrl-C needs the trap, because ssh
      * can report it as 255. The subshell keeps the variables and {@code exit} away from the user's shell.
      */
-    private String line(
-            List<Setting> settings, List<Answers.OtherHost> hosts, List<NodeName> leftOut, Set<NodeName> shortLived)
+    private String line(String command, List<Answers.OtherHost> hosts, List<NodeName> leftOut, Set<NodeName> shortLived)
             throws ExitException {
         List<String> words = hosts.stream()
                 .map(host -> Problem.word(host.name() + "=" + host.address().orElseThrow()))
@@ -113,7 +119,7 @@ public record Rollout(Invocation call, Config config, List<Assignment> typed) {
         String left = leftOut.stream().map(name -> " " + name).collect(Collectors.joining());
         return "(left=" + (left.isEmpty() ? "" : Problem.word(left)) + (batch.isEmpty() ? "" : " batch=")
                 + " stop=; trap stop=1 INT; for host in " + String.join(" ", words) + "; do " + batch
-                + "[ -z \"$stop\" ] && " + call.overSsh(options, "${host#*=}") + command(settings)
+                + "[ -z \"$stop\" ] && " + call.overSsh(options, "${host#*=}") + command
                 + " || { [ $? = 255 ] || stop=1; left=\"$left ${host%=*}\"; }; done;"
                 + " [ -z \"$left\" ] || { echo \"Not changed:$left" + advice + "\" >&2; exit 1; })";
     }

@@ -34,6 +34,7 @@ import io.onlink.feature.access.command.DroppedRules;
 import io.onlink.feature.encryption.OwnEncryption;
 import io.onlink.feature.grants.GrantFiles;
 import io.onlink.feature.hostcheck.command.Openings;
+import io.onlink.feature.meshsettings.command.SettingsClient;
 import io.onlink.feature.names.ResolverFiles;
 import io.onlink.feature.names.command.ResolverService;
 import io.onlink.feature.workload.Network;
@@ -88,13 +89,14 @@ public final class SetCommand {
         List<String> words = new ArrayList<>(call.values(Options.ASSIGNMENTS));
         List<String> flags = new ArrayList<>();
         call.flags().forEach(flag -> (Assignment.isOne(flag, call) ? words : flags).add(flag));
-        SetCommand command = new SetCommand(call.with(call.own(), flags, call.streams()), outcome, preflight);
+        Invocation plain = call.with(call.own(), flags, call.streams());
+        if (call.has(Options.ALL_HOSTS)) {
+            return SetAllCommand.set(plain, words, outcome);
+        }
+        SetCommand command = new SetCommand(plain, outcome, preflight);
         for (String word : words) {
             Assignment next = Assignment.parse(word);
-            if (!next.isRelative() && command.assignments.stream().anyMatch(one -> one.setting() == next.setting())) {
-                throw ExitException.config(
-                        "set: " + next.setting().key() + " is given twice; commas separate the values of a list");
-            }
+            Assignment.refuseSecond(next, command.assignments);
             command.assignments.add(next);
         }
         return command.run();
@@ -102,6 +104,9 @@ public final class SetCommand {
 
     public static int unset(Invocation call, Outcome outcome, Preflight preflight)
             throws ConfigException, ExitException {
+        if (call.has(Options.ALL_HOSTS)) {
+            return SetAllCommand.unset(call, outcome);
+        }
         SetCommand command = new SetCommand(call, outcome, preflight);
         call.values(Options.KEYS).forEach(key -> command.changes.put(key, List.of()));
         if (command.changes.isEmpty()) {
@@ -151,6 +156,32 @@ public final class SetCommand {
             if (!before.isSet(setting) && changes.putIfAbsent(setting.key(), List.of(before.text(setting))) == null) {
                 kept.add(setting.key());
             }
+        }
+    }
+
+    /** A host that names {@code access} takes no rule from the mesh any more, so it starts with a copy of them. */
+    private void keepRulesOfMesh(Config before) throws ExitException {
+        if (!before.isFromMesh(Setting.ACCESS)) {
+            return;
+        }
+        boolean shares = List.of("true").equals(changes.get(Setting.SHARED_RULES.key()));
+        if (shares || !changes.getOrDefault(Setting.ACCESS.key(), List.of()).isEmpty()) {
+            for (Setting setting : List.of(Setting.ACCESS, Setting.ALLOW)) {
+                if (before.isFromMesh(setting)) {
+                    changes.putIfAbsent(
+                            setting.key(), List.of(before.text(setting).split(",", -1)));
+                }
+            }
+            out.println("note: with that, " + before.nodeName()
+                    + " no longer follows the mesh's access rules; to follow them again, run: onlink unset access allow"
+                    + (shares ? " shared-rules" : ""));
+        } else if (assignments.stream().anyMatch(one -> one.setting() == Setting.ALLOW)) {
+            throw ExitException.config(
+                    "allow: this host follows the mesh's rules; to give it rules of its own, set access here too\n"
+                            + "To change the rules of all hosts, run: onlink set --all "
+                            + assignments.stream()
+                                    .map(one -> Problem.word(one.text()))
+                                    .collect(Collectors.joining(" ")));
         }
     }
 
@@ -222,11 +253,12 @@ public final class SetCommand {
 
     /** Checks the change as for a file, and prints the command line that has it. */
     private void changeFlags(AgentFlags flags, RunMode mode) throws ConfigException, ExitException {
-        Config before = flags.config();
+        Config before = SettingsClient.withMesh(flags.config());
         resolveAssignments(() -> before);
         keepDefaultsOfAutomaticSubnet(before);
+        keepRulesOfMesh(before);
         AgentFlags changed = flags.with(changes);
-        Config after = changed.config();
+        Config after = SettingsClient.withMesh(changed.config());
         if (changes.isEmpty() && assignments.isEmpty()) {
             SettingsAdvice.commonChanges(after, out);
         } else if (before.differences(after).isEmpty()) {
@@ -250,17 +282,23 @@ public final class SetCommand {
 
     private void change(Path file) throws ConfigException, ExitException {
         SettingsInUse inUse = SettingsInUse.of(call, file);
-        resolveAssignments(() -> new SettingsEdit(file, Map.of()).after(inUse.environment()));
-        new SettingsEdit(file, Map.of()).before(inUse.environment()).ifPresent(this::keepDefaultsOfAutomaticSubnet);
+        resolveAssignments(() -> SettingsClient.withMesh(new SettingsEdit(file, Map.of()).after(inUse.environment())));
+        Optional<Config> inFile =
+                new SettingsEdit(file, Map.of()).before(inUse.environment()).map(SettingsClient::withMesh);
+        if (inFile.isPresent()) {
+            keepDefaultsOfAutomaticSubnet(inFile.get());
+            keepRulesOfMesh(inFile.get());
+        }
         SettingsEdit edit = new SettingsEdit(file, changes);
         checkKeys(file, inUse);
-        Config after = edit.after(inUse.environment());
+        Config after = SettingsClient.withMesh(edit.after(inUse.environment()));
         if (changes.isEmpty() && assignments.isEmpty()) {
             SettingsAdvice.commonChanges(after, out);
             return;
         }
         // The file may be ahead of the agent, after an edit by hand or an interrupted command.
-        Optional<Config> valid = inUse.running().or(() -> edit.before(inUse.environment()));
+        Optional<Config> valid =
+                inUse.running().or(() -> edit.before(inUse.environment())).map(SettingsClient::withMesh);
         Config before = valid.orElse(after);
         if (valid.isEmpty() || !before.differences(after).isEmpty()) {
             apply(edit, before, after, inUse);
@@ -359,7 +397,7 @@ public final class SetCommand {
 
     private static String value(Config config, Config other, Setting setting) {
         if (!config.isSet(setting) && config.text(setting).equals(other.text(setting))) {
-            return "its default";
+            return config.isFromMesh(setting) ? "the mesh's value" : "its default";
         }
         return config.text(setting).isEmpty() ? "none" : config.text(setting);
     }
@@ -409,7 +447,7 @@ public final class SetCommand {
         Risks risks =
                 new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());
         List<Risk> found = new ArrayList<>(risks.certain(Risks.Mesh.read(before)));
-        LockOut.risks(before, after).stream().map(Risk.Kind.ACCESS::of).forEach(found::add);
+        Risks.lockOut(before, after).stream().map(Risk.Kind.ACCESS::of).forEach(found::add);
         if (before.dns() && !after.dns()) {
             ResolverService.dependents().stream().map(Risk.Kind.WORKLOADS::of).forEach(found::add);
         }

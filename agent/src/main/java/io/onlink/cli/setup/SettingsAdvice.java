@@ -54,7 +54,7 @@ final class SettingsAdvice {
             out.println("For DNS in containers, run: onlink set dns=true");
         }
         if (config.encrypt() != Config.Encrypt.REQUIRE) {
-            out.println("To encrypt all traffic, run: onlink set encrypt=require");
+            out.println("To encrypt all traffic, run: onlink set --all encrypt=require");
         }
     }
 

@@ -111,6 +111,10 @@ public final class Options {
                     + " and KEY-=VALUE removes from it.");
     public static final Option KEY = optional("", "KEY", "A setting. Only its value is printed.");
     public static final Option KEYS = required("", "KEY...", "The settings.");
+    public static final Option ALL_HOSTS = optional(
+            "--all",
+            "",
+            "Change access, allow, service-hosts or encrypt on all hosts that do not name the setting themselves.");
     public static final Option DRY_RUN =
             optional("--dry-run", "", "Check and describe the change, but do not make it.");
     public static final Option ANYWAY =

@@ -57,6 +57,7 @@ public record AgentContext(
      * @param probes gives the live results of the path probes, for decisions on silent peers and for the report
      * @param offers lets the features add their offers to what this host advertises about its links and ports
      * @param features updates the feature bits that can change during a run
+     * @param gate says whether this host may admit new peers
      * @param newcomers decides what this host tells a member that wants a subnet
      * @param subnetAdvice tells the user what to do if another host owns this host's subnet
      */
@@ -65,6 +66,7 @@ public record AgentContext(
             ProbeResults probes,
             UnaryOperator<Attachment> offers,
             UnaryOperator<Set<Feature>> features,
+            Gate gate,
             Newcomers newcomers,
             String subnetAdvice) {}
 }

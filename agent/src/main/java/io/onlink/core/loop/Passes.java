@@ -1,8 +1,10 @@
 package io.onlink.core.loop;
 
 import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.claim.ViewHash;
@@ -19,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the passes of the {@link Agent}, and keeps the state that carries over from one pass to the next. */
@@ -80,7 +84,7 @@ final class Passes {
         List<Advertisement> adverts = members.claims(start);
         schedule.wants(adverts);
         advertiser.answer(adverts, view().peers(), admission.isComplete(), start);
-        Outcome outcome = reconcile(trigger, adverts, adoptionEnds, start);
+        Outcome outcome = reconcile(trigger, pastGate(adverts), adoptionEnds, start);
         context.memory().register().storeChanges();
 
         MembershipSnapshot gossip = admission.authentic();
@@ -118,6 +122,23 @@ final class Passes {
         context.memory()
                 .keyProofs()
                 .afterPass(members.peers(), result != null && result.good() && !adoption.isActive(), now);
+    }
+
+    /** Present peers stay while the gate is closed, so that an upgrade or the mesh's first settings cut nothing. */
+    private List<Advertisement> pastGate(List<Advertisement> adverts) {
+        boolean closed = context.additions()
+                .gate()
+                .isClosed(() -> adverts.stream()
+                        .anyMatch(advert -> advert.features().contains(Feature.HAS_SETTINGS)
+                                && !members.isCached(advert.name())
+                                && settings.rules().refuse(advert).isEmpty()));
+        if (!closed) {
+            return adverts;
+        }
+        Set<NodeName> present = view().peers().stream().map(Peer::name).collect(Collectors.toSet());
+        return adverts.stream()
+                .filter(advert -> present.contains(advert.name()) || members.isCached(advert.name()))
+                .toList();
     }
 
     private Map<NodeName, Departure> takeDepartures(long now) {

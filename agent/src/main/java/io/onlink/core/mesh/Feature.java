@@ -58,7 +58,13 @@ public enum Feature {
     /** The node requires encryption for each pair with a public address. */
     REQUIRES_IN_PUBLIC(28),
     /** The node's advertised MTU is the largest IPv6 packet that its bridge takes, plus the 4 bytes of GRE's header. */
-    MTU_OF_BRIDGE(29);
+    MTU_OF_BRIDGE(29),
+
+    /** The node stores the settings of {@code onlink set --all}, and passes them on. */
+    TAKES_SETTINGS(30),
+
+    /** The node has such settings, so a node without them must get them before it admits a new peer. */
+    HAS_SETTINGS(31);
 
     /** An agent of 0.8.0 sends reports, orders, acknowledgements and NAT traffic only to peers with these bits. */
     private static final int SENT_WITH_BASELINE = 1 << 9 | 1 << 15 | 1 << 19 | 1 << 22 | 1 << 24;

@@ -113,6 +113,11 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.TOKENS, parser);
     }
 
+    /** Reads the file {@code settings}: what {@code onlink set --all} has issued. */
+    public static ListFile<String> settings(StateDirectory state) {
+        return new ListFile<>(state, StateFile.SETTINGS, line -> line);
+    }
+
     /** Reads the file {@code drained}: the services that {@code onlink drain} has withdrawn on this host. */
     public static ListFile<String> drained(StateDirectory state) {
         return new ListFile<>(state, StateFile.DRAINED, line -> line);

@@ -43,6 +43,12 @@ public record Report(
     /** The key in {@link #settings} for the node's join tokens. Its value has "ID GROUP" for each, with commas. */
     public static final String TOKENS = "join tokens";
 
+    /** The key in {@link #settings} for the number of the last change of {@code onlink set --all} that the node has. */
+    public static final String MESH_SETTINGS = "mesh settings";
+
+    /** The key in {@link #settings} for those of the mesh's settings that the node names itself, with commas. */
+    public static final String OWN_SETTINGS = "own settings";
+
     /** The most characters that a report has for the text of a problem, a path or a setting. The rest is cut off. */
     public static final int MAX_TEXT = 240;
 

@@ -15,6 +15,7 @@ import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Plan;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.Problem;
@@ -44,9 +45,8 @@ public final class AccessControl implements Subsystem {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
-    private final Config config;
-
-    private final Bypasses bypasses;
+    private volatile Config config;
+    private volatile Bypasses bypasses;
     private final History history;
     private final AccessReconciler reconciler;
     private final AtomicLong repairs = new AtomicLong();
@@ -97,8 +97,19 @@ public final class AccessControl implements Subsystem {
         otherAddresses = watch;
     }
 
+    /** Takes other rules, or the other of the modes count and enforce; see {@link AccessReconciler#follow}. */
+    void follow(Config settings, @Nullable Plan last) {
+        config = settings;
+        reconciler.follow(settings, last);
+        bypasses = new Bypasses(new AccessPolicy(settings, reconciler.policy().subnets()));
+    }
+
     @Override
     public void start(Messenger messenger, Membership membership) {
+        begin();
+    }
+
+    void begin() {
         reconciler.start();
     }
 
@@ -189,7 +200,7 @@ public final class AccessControl implements Subsystem {
                 .limit(Denial.MOST_SHOWN)
                 .forEach(one -> notes.add(Code.DENIED
                         .note(verb + one)
-                        .run("to allow it, run on " + policy.config().nodeName(), one.command())));
+                        .run("to allow it, run" + place(policy.config()), one.command(policy.config()))));
         if (log.full() || all.size() > notes.size()) {
             String text = log.full()
                     ? "the list of denials is full, so new ones may be missing"
@@ -197,6 +208,13 @@ public final class AccessControl implements Subsystem {
             notes.add(Code.DENIED.note(text).advise("'nft list table inet " + TableNames.ACCESS + "' shows the list"));
         }
         return notes;
+    }
+
+    private static String place(Config config) {
+        if (!config.isFromMesh(Setting.ACCESS)) {
+            return " on " + config.nodeName();
+        }
+        return config.authority().isPresent() ? " on the authority's host" : "";
     }
 
     private static long count(Hosts hosts, List<Peer> peers) {

@@ -102,7 +102,7 @@ public record AccessPage(Config config, NodeStatus status) {
         facts.put("reason", decision.reason());
         decision.rule().ifPresent(rule -> facts.put("rule", rule.toString()));
         if (!decision.passes()) {
-            facts.put("fix", new Denial(flow, sender, policy.ruleFor(flow, senders)).command());
+            facts.put("fix", new Denial(flow, sender, policy.ruleFor(flow, senders)).command(config));
         }
         List<String> problems = status.problems().stream()
                 .filter(one -> !one.isNote()
@@ -116,11 +116,13 @@ public record AccessPage(Config config, NodeStatus status) {
     }
 
     /** Returns the pages of {@code onlink explain --from}. */
-    public static List<Endpoint> endpoints(Config config, Supplier<NodeStatus> status) {
+    public static List<Endpoint> endpoints(Supplier<Config> config, Supplier<NodeStatus> status) {
         return List.of(
                 Endpoint.below(
-                        "/v1/access/", question -> new AccessPage(config, status.get()).response(question, false)),
+                        "/v1/access/",
+                        question -> new AccessPage(config.get(), status.get()).response(question, false)),
                 Endpoint.below(
-                        "/v1/access.json/", question -> new AccessPage(config, status.get()).response(question, true)));
+                        "/v1/access.json/",
+                        question -> new AccessPage(config.get(), status.get()).response(question, true)));
     }
 }

@@ -1,5 +1,6 @@
 package io.onlink.feature.access;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.route.Protection;
@@ -33,6 +34,7 @@ final class AccessReconciler implements Protection, AutoCloseable {
     private @Nullable List<Plan.Candidates> settled;
 
     private boolean started;
+    private boolean hasNewRules;
     private boolean repaired;
     private boolean repairPending;
     private volatile boolean inPlace;
@@ -52,6 +54,19 @@ final class AccessReconciler implements Protection, AutoCloseable {
     /** Sets who knows the other addresses of this host's containers. Each pass asks it. */
     void followOtherAddresses(Supplier<OtherAddresses> present) {
         otherAddresses = present;
+    }
+
+    /**
+     * Makes the next pass write these rules. {@code last} is the plan of the last pass, if that was complete. Its peers
+     * fill the sets in the same transaction, so that a new pattern in place of an old one loses no packet.
+     */
+    void follow(Config settings, @Nullable Plan last) {
+        policy = new AccessPolicy(settings, policy.subnets(), instances.get());
+        hasNewRules = true;
+        settled = null;
+        if (last != null) {
+            admitted = Senders.undisputed(last).byPattern(policy.rules());
+        }
     }
 
     /** The policy of the last pass. Any thread. */
@@ -80,7 +95,7 @@ final class AccessReconciler implements Protection, AutoCloseable {
         policy = before.with(instances.get());
         OtherAddresses othersBefore = others;
         others = otherAddresses.get();
-        boolean moved = !policy.forKernel().equals(before.forKernel()) || !others.equals(othersBefore);
+        boolean moved = hasNewRules || !policy.forKernel().equals(before.forKernel()) || !others.equals(othersBefore);
         settled = moved ? null : settled;
         if (!inPlace && admitted == null && !installed.kept().routes().isEmpty()) {
             // The sets of the previous run belong to its routes, and their traffic goes on.
@@ -89,6 +104,7 @@ final class AccessReconciler implements Protection, AutoCloseable {
         if (!inPlace || (moved && admitted != null)) {
             write(admitted == null ? Map.of() : admitted);
         }
+        hasNewRules = false;
         if (repairPending) {
             repairPending = false;
             repaired = true;

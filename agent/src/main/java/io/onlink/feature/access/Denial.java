@@ -2,6 +2,8 @@ package io.onlink.feature.access;
 
 import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.AccessRule.Ports;
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
 import io.onlink.core.mesh.NodeName;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,8 +63,13 @@ public record Denial(Flow flow, Optional<NodeName> sender, AccessRule rule) {
     }
 
     /** The command that adds the rule. Such a rule has no character that a shell would change. */
-    public String command() {
-        return "onlink set allow+=" + rule;
+    public String command(Config config) {
+        return forHost(config, "onlink set allow+=") + rule;
+    }
+
+    /** Adds {@code --all} to a command that changes the rules, if a host with these settings follows the mesh. */
+    static String forHost(Config config, String command) {
+        return config.isFromMesh(Setting.ACCESS) ? command.replace(" set ", " set --all ") : command;
     }
 
     /** Such as "guest (10.50.5.2) to 10.50.1.2 tcp/5432". */

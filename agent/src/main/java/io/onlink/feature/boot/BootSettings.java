@@ -3,18 +3,24 @@ package io.onlink.feature.boot;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
+import io.onlink.base.config.Origin;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.loop.PassReport;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
+import io.onlink.extension.Subsystem;
 import io.onlink.feature.access.BootScript;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +52,29 @@ public final class BootSettings {
         state.keep(StateFile.ACCESS_NFT, BootScript.of(config, subnets));
     }
 
+    /** Stores the settings now, and returns a subsystem that does so again when the mesh changes them. */
+    public static Subsystem keeper(Supplier<Config> settings, List<Prefix> subnets, StateDirectory state) {
+        AtomicReference<Config> kept = new AtomicReference<>(settings.get());
+        keep(settings.get(), subnets, state);
+        return new Subsystem() {
+            @Override
+            public void afterPass(PassReport report) {
+                Config now = settings.get();
+                if (!now.equals(kept.getAndSet(now))) {
+                    keep(now, subnets, state);
+                }
+            }
+        };
+    }
+
+    /** A host that follows the mesh stays closed if its last run was. Its agent adds the mesh's rules. */
+    private static Config asLastRun(Config config) {
+        boolean closed = !config.isSet(Setting.ACCESS)
+                && Stream.of(StateFile.ACCESS, StateFile.SETTINGS)
+                        .allMatch(file -> Files.exists(file.in(config.stateDir())));
+        return closed ? config.with(Map.of(Setting.ACCESS, "enforce"), Origin.mesh("the last run")) : config;
+    }
+
     /**
      * Reads the settings. If they have a mistake, and the last run enforced access rules, it returns the settings that
      * {@link #keep} has stored. The stored settings have no {@code allow} rule.
@@ -57,7 +86,7 @@ public final class BootSettings {
     public static Config read(List<String> flags, Map<String, String> environment, Consumer<String> warning)
             throws ConfigException {
         try {
-            return new ConfigReader().read(flags, environment);
+            return asLastRun(new ConfigReader().read(flags, environment));
         } catch (ConfigException mistake) {
             Path state = new ConfigReader()
                     .locationWithoutFile(EnumSet.allOf(Setting.class), flags, Map.of())
@@ -68,7 +97,7 @@ public final class BootSettings {
             List<String> stored = ListFile.access(StateDirectory.of(state)).last();
             if (onlyName || stored.isEmpty()) {
                 try {
-                    return ConfigReader.atBoot(flags, environment);
+                    return asLastRun(ConfigReader.atBoot(flags, environment));
                 } catch (ConfigException unreadable) {
                     return EarlyWorkloads.read(state)
                             .orElseThrow(() -> unreadable)

@@ -25,6 +25,7 @@ import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PairStatus;
 import io.onlink.core.status.PairStatus.Kind;
+import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.feature.encryption.ipsec.EspMessage;
 import io.onlink.feature.encryption.ipsec.EspReconciler;
@@ -46,6 +47,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -147,6 +149,11 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
         Set<Feature> features = own.features();
         features.addAll(config.carriers().mode() == CarrierSettings.Mode.VTI ? Set.of(Feature.VTI) : Set.of());
         return new EspSettings(links.nodeIp(), features, testPort, shared, closed);
+    }
+
+    @Override
+    public Set<Feature> advertise(Set<Feature> features) {
+        return own.updated(features);
     }
 
     @Override
@@ -267,14 +274,22 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
         return unready;
     }
 
-    /** Starts or extends the trial of a value. Returns the pairs that are not ready, or empty if some are unknown. */
-    Optional<Map<Peer, PairStatus>> tryOut(Config.Encrypt value) {
+    /** Starts or extends the trial of a value. Returns why that value is not safe yet. */
+    public Optional<String> tryOut(Config.Encrypt value) {
         own.tryOut(value);
         loop.passSoon.run();
-        return knowsAllPeers ? Optional.of(unready(value)) : Optional.empty();
+        if (!knowsAllPeers) {
+            return Optional.of("the agent is starting");
+        }
+        Map<Peer, PairStatus> unready = unready(value);
+        List<NodeName> names = unready.keySet().stream().map(Peer::name).toList();
+        return unready.values().stream()
+                .findFirst()
+                .map(pair -> "encrypt=" + value.name().toLowerCase(Locale.ROOT) + " would cut off "
+                        + Problem.some(names) + ": traffic with " + names.get(0) + " is " + pair.text());
     }
 
-    void endTrial() {
+    public void endTrial() {
         own.endTrial();
         loop.passSoon.run();
     }

@@ -2,6 +2,7 @@ package io.onlink.feature.encryption;
 
 import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.Feature;
@@ -89,7 +90,8 @@ public final class EspSupport {
     }
 
     private void refuseUnable(Config config, boolean hasWireGuard) throws ExitException {
-        boolean required = config.encrypt() == Config.Encrypt.REQUIRE;
+        // A value of the mesh must not end the agent. Its pairs then have no traffic, and the status says why.
+        boolean required = config.encrypt() == Config.Encrypt.REQUIRE && config.isSet(Setting.ENCRYPT);
         if (obstacle.isPresent()
                 && (config.carriers().mode() == CarrierSettings.Mode.VTI || (required && !hasWireGuard))) {
             throw ExitException.of(

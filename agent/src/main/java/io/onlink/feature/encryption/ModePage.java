@@ -4,13 +4,7 @@ import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
 import io.onlink.base.http.Endpoint;
 import io.onlink.base.http.Response;
-import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.Peer;
-import io.onlink.core.status.PairStatus;
-import io.onlink.core.status.Problem;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -38,19 +32,10 @@ public final class ModePage {
 
     /** Starts or extends a trial. The status is 200 if the value would cut off no peer, and otherwise 409. */
     private static Response tryOut(Encryption encryption, Config.Encrypt value) {
-        Map<Peer, PairStatus> unready = encryption.tryOut(value).orElse(null);
-        if (unready == null) {
-            return STARTING;
-        } else if (unready.isEmpty()) {
-            return Response.text(200, "all affected pairs are encrypted");
-        }
-        List<NodeName> names = unready.keySet().stream().map(Peer::name).toList();
-
-        return Response.text(
-                409,
-                "encrypt=" + value.name().toLowerCase(Locale.ROOT) + " would cut off " + Problem.some(names)
-                        + ": traffic with " + names.get(0) + " is "
-                        + unready.values().iterator().next().text());
+        return encryption
+                .tryOut(value)
+                .map(objection -> Response.text(409, objection))
+                .orElse(Response.text(200, "all affected pairs are encrypted"));
     }
 
     private static Response apply(Encryption encryption) {

@@ -40,7 +40,8 @@ public final class OwnEncryption {
     private final LongSupplier clock;
     private volatile @Nullable Trial trial;
 
-    private record Trial(Config.Encrypt value, long endsAt) {}
+    /** A trial also ends when the settings are no longer those in {@code during}. */
+    private record Trial(Config.Encrypt value, long endsAt, Config during) {}
 
     /** Takes the settings and the kernel's abilities. The clock is monotonic and counts nanoseconds. */
     public OwnEncryption(LiveConfig settings, EspSupport esp, FactsFile facts, Site site, LongSupplier clock) {
@@ -77,12 +78,13 @@ public final class OwnEncryption {
     public Set<Feature> features() {
         // The trial is read first, because it ends after the settings have changed.
         Trial running = trial;
-        Set<Feature> features = wish(config(), upgrade);
+        Config config = config();
+        Set<Feature> features = wish(config, upgrade);
         // An agent of 0.8.0 knows only this bit. With it, such a peer with "prefer" sends no plain text.
         if (features.contains(Feature.REQUIRES_IN_PUBLIC) && hasOnlyPublicPairs()) {
             features.add(Feature.ENCRYPT_REQUIRED);
         }
-        if (running != null && running.endsAt - clock.getAsLong() > 0) {
+        if (running != null && running.during.equals(config) && running.endsAt - clock.getAsLong() > 0) {
             features.add(Feature.PREFERS_ENCRYPTION);
             if (running.value == Config.Encrypt.REQUIRE) {
                 features.remove(Feature.PLAIN_IN_PRIVATE);
@@ -125,7 +127,7 @@ public final class OwnEncryption {
 
     /** Starts or extends the trial of {@code auto} or {@code require}. */
     void tryOut(Config.Encrypt value) {
-        trial = new Trial(value, clock.getAsLong() + TRIAL.toNanos());
+        trial = new Trial(value, clock.getAsLong() + TRIAL.toNanos(), config());
     }
 
     /**

@@ -58,7 +58,11 @@ public final class Upgrade {
 
     /** Returns whether a host with these settings only prefers encryption for its public pairs. */
     boolean isOpen(Config config) {
-        return facts.get(Fact.PUBLIC_PAIRS).indexOf(OPEN) == 0 && !config.isSet(Setting.ENCRYPT);
+        return facts.get(Fact.PUBLIC_PAIRS).indexOf(OPEN) == 0 && hasDefault(config);
+    }
+
+    private static boolean hasDefault(Config config) {
+        return config.encrypt() == Config.Encrypt.AUTO && !config.isSet(Setting.ENCRYPT);
     }
 
     /** Returns the names of the hosts whose return resumes the upgrade. */
@@ -89,7 +93,10 @@ public final class Upgrade {
             Config config, List<Peer> peers, Predicate<Peer> isReady, Supplier<List<HostEntry>> members) {
         boolean isOpen = isOpen(config);
         Set<String> awaited = Set.copyOf(awaited());
-        if (config.isSet(Setting.ENCRYPT) || (!isOpen && awaited.isEmpty())) {
+        if (config.isFromMesh(Setting.ENCRYPT)) {
+            end();
+        }
+        if (!hasDefault(config) || (!isOpen && awaited.isEmpty())) {
             return false;
         }
         List<Peer> unready = peers.stream()

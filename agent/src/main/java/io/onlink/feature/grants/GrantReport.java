@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Adds notes on grants to the status: this host's grant lacks a prefix, or a member's grant allows too much. */
@@ -30,12 +31,14 @@ public final class GrantReport implements Subsystem {
     public static final int RANDOM_END = 8;
 
     private final Config config;
+    private final Supplier<Config> settings;
     private final Authority authority;
     private final Advertisement self;
     private volatile Collection<Advertisement> peers = List.of();
 
-    public GrantReport(Config config, Authority authority, Advertisement self) {
-        this.config = config;
+    public GrantReport(Supplier<Config> settings, Authority authority, Advertisement self) {
+        this.settings = settings;
+        this.config = settings.get();
         this.authority = authority;
         this.self = self;
     }
@@ -68,7 +71,7 @@ public final class GrantReport implements Subsystem {
                                     config.sharedNat() ? Optional.empty() : Optional.of(self.publicIp()))
                             .renewal()));
         }
-        List<NodeName> wide = config.access() == Config.AccessMode.OFF
+        List<NodeName> wide = settings.get().access() == Config.AccessMode.OFF
                 ? List.of()
                 : tooWide(
                         authority,

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,9 +32,14 @@ public final class KeysApi {
     private static final String APPROVAL = "(-|[0-9a-f]{128})";
 
     private final Supplier<Optional<Rotations>> keys;
+    private final Function<String, @Nullable BiConsumer<Coordinator, Transcript>> otherJobs;
     private final Map<String, Transcript> jobs = new LinkedHashMap<>();
 
-    public KeysApi(Supplier<Optional<Rotations>> keys) {
+    /** {@code otherJobs} finds the jobs of the {@code Passenger} by their path, and gives null for any other path. */
+    public KeysApi(
+            Supplier<Optional<Rotations>> keys,
+            Function<String, @Nullable BiConsumer<Coordinator, Transcript>> otherJobs) {
+        this.otherJobs = otherJobs;
         this.keys = keys;
     }
 
@@ -115,7 +121,7 @@ public final class KeysApi {
                 return null;
             }
         }
-        return null;
+        return otherJobs.apply(request);
     }
 
     /** Answers {@code ID/N} with the job's transcript after its first N lines. The status is 202 until the job ends. */

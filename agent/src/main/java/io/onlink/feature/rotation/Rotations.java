@@ -19,6 +19,7 @@ import io.onlink.feature.rotation.protocol.Forgettings;
 import io.onlink.feature.rotation.protocol.Hosts;
 import io.onlink.feature.rotation.protocol.KeyStore;
 import io.onlink.feature.rotation.protocol.Orders;
+import io.onlink.feature.rotation.protocol.Passenger;
 import io.onlink.feature.rotation.protocol.Recipient;
 import io.onlink.feature.rotation.protocol.RotationIo;
 import io.onlink.feature.rotation.protocol.Self;
@@ -50,6 +51,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
     private final KeyStore store;
     private final ListFile<Forgetting> forgotten;
     private final Loop loop;
+    private final Passenger passenger;
     private final History history;
     private volatile @Nullable Messenger gossip;
     private volatile boolean complete;
@@ -68,7 +70,9 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
      */
     public record Loop(Runnable passSoon, Runnable leave, HostRegister register, Exclusions exclusions) {}
 
-    public Rotations(Self self, KeyStore store, StateDirectory directory, Loop loop, History history) {
+    public Rotations(
+            Self self, KeyStore store, StateDirectory directory, Loop loop, Passenger passenger, History history) {
+        this.passenger = passenger;
         this.self = self;
         this.store = store;
         this.forgotten = ListFile.forgotten(directory);
@@ -80,7 +84,7 @@ public final class Rotations implements Subsystem, RotationIo, Recipient.Listene
         if (parts == null) {
             Hosts hosts =
                     new Hosts(self.host().name(), loop.register, new Forgettings(forgotten.stored()), loop.exclusions);
-            Recipient own = new Recipient(self, store, hosts, this, this);
+            Recipient own = new Recipient(self, store, hosts, this, this, passenger);
             Orders orders = new Orders(self, hosts, own, this, new SecureRandom());
             parts = new Coordinator.Parts(
                     self, store, hosts, own, orders, () -> CLOCK.instant().getEpochSecond());

@@ -20,22 +20,23 @@ import io.onlink.observe.metrics.Readings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Tracks the services of the whole mesh, and reports them in the status and the metrics. Any thread may use it. */
 public final class Services implements Subsystem {
-    private final Config config;
+    private final Supplier<Config> settings;
     private final List<Prefix> subnets;
     private final LocalServices local;
     private final LostServices lost = new LostServices();
     private volatile ServiceDirectory directory;
 
     /** Creates the subsystem, and passes all arguments on to its {@link LocalServices}. */
-    public Services(Config config, List<Prefix> subnets, Stored<String> drained, Runnable onChange) {
-        this.config = config;
+    public Services(Supplier<Config> settings, List<Prefix> subnets, Stored<String> drained, Runnable onChange) {
+        this.settings = settings;
         this.subnets = subnets;
-        this.local = new LocalServices(config, subnets, drained, onChange);
-        this.directory = new ServiceDirectory(config, PeerView.EMPTY, List.of(), List.of(), Map.of(), false);
+        this.local = new LocalServices(settings.get(), subnets, drained, onChange);
+        this.directory = new ServiceDirectory(settings.get(), PeerView.EMPTY, List.of(), List.of(), Map.of(), false);
     }
 
     public LocalServices local() {
@@ -55,7 +56,7 @@ public final class Services implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         ServiceDirectory mesh = new ServiceDirectory(
-                config,
+                settings.get(),
                 report.status().view(),
                 report.news().known(),
                 report.news().absent(),
@@ -72,13 +73,13 @@ public final class Services implements Subsystem {
 
     /** Returns this host's name. */
     public String host() {
-        return config.nodeName();
+        return settings.get().nodeName();
     }
 
     /** Returns the address of each host's name server, by the name of the host. This host is included. */
     public Map<String, Ip> nameServers() {
         Map<String, Ip> servers = new TreeMap<>();
-        if (config.dns()) {
+        if (settings.get().dns()) {
             servers.put(host(), Network.RESOLVER);
         }
         for (Peer peer : directory.view().peers()) {
@@ -110,7 +111,7 @@ public final class Services implements Subsystem {
     @Override
     public void describe(NodeStatus.Builder to) {
         if (to.isThorough()) {
-            new ServiceNotes(config, local, listings()).all().forEach(to::problem);
+            new ServiceNotes(settings.get(), local, listings()).all().forEach(to::problem);
         }
     }
 
@@ -120,7 +121,7 @@ public final class Services implements Subsystem {
         to.set(
                 Metric.SERVICE_INSTANCES,
                 listings().stream()
-                        .filter(one -> one.host().text().equals(config.nodeName()))
+                        .filter(one -> one.host().text().equals(host()))
                         .collect(Collectors.toMap(Listing::service, one -> one.isOk() ? 1 : 0, Integer::sum)));
         local.drained().forEach(service -> to.set(Metric.SERVICE_DRAINED, 1, service));
         lost.lastHosts().forEach((service, host) -> to.set(Metric.SERVICE_LOST, 1, service, host.text()));

@@ -76,7 +76,9 @@ public record HistoryEvent(long number, Instant at, What what, String peer, Stri
         /** A step of a rotation. */
         MESH_KEY,
         /** This host has learned of a removal. */
-        REMOVED;
+        REMOVED,
+        /** This host has taken a change of the mesh's settings. */
+        MESH_SETTINGS;
 
         /** The value of {@code change} in JSON and in the log. */
         public String word() {

@@ -33,7 +33,8 @@ public enum Metric {
     SHARED_SETTING(
             Type.GAUGE,
             "onlink_shared_setting_hash",
-            "Hash of the value of a setting that should be equal on all hosts, if it is named on this host",
+            "Hash of a named setting that should be equal on all hosts; "
+                    + "for mesh settings, the number of the last change",
             Label.open("setting")),
     DEFAULT_SETTING(
             Type.GAUGE,

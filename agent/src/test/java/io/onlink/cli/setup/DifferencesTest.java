@@ -9,16 +9,29 @@ import org.junit.jupiter.api.Test;
 
 class DifferencesTest {
     @Test
+    void hostWithoutSharedRulesGetsTheRulesWithTheSwitch() {
+        assertThat(Differences.lines(
+                        Map.of("shared-rules", "false"),
+                        Map.of("shared-rules", List.of("true")),
+                        true,
+                        List.of("access=enforce", "--force")))
+                .endsWith("To use those values here, run: onlink set shared-rules=true access=enforce --force");
+    }
+
+    @Test
     void oneCommandHasTheValuesOfMostHosts() {
         Map<String, String> own = new TreeMap<>(Map.of("http", "node-ip:5115", "udp", "auto"));
         assertThat(Differences.lines(
-                        own, Map.of("udp", List.of("never", "never", "auto"), "http", List.of("local")), true))
+                        own,
+                        Map.of("udp", List.of("never", "never", "auto"), "http", List.of("local")),
+                        true,
+                        List.of()))
                 .endsWith("To use those values here, run: onlink set http=127.0.0.1:5115 udp=never");
     }
 
     @Test
     void singleHostWithAnotherValueGetsNoCommand() {
-        assertThat(Differences.lines(Map.of("udp", "auto"), Map.of("udp", List.of("never", "auto")), true))
+        assertThat(Differences.lines(Map.of("udp", "auto"), Map.of("udp", List.of("never", "auto")), true, List.of()))
                 .singleElement()
                 .asString()
                 .startsWith("note: the other hosts differ");
@@ -35,14 +48,15 @@ class DifferencesTest {
                                 List.of("1400", "auto"),
                                 "service-hosts",
                                 List.of("db@a")),
-                        true))
+                        true,
+                        List.of()))
                 .hasSize(2)
                 .endsWith("To use those values here, run: onlink set 'service-hosts=db@a'");
     }
 
     @Test
     void valueOfAMemberStaysText() {
-        assertThat(Differences.lines(Map.of("udp", "auto"), Map.of("udp", List.of("$(reboot)")), true))
+        assertThat(Differences.lines(Map.of("udp", "auto"), Map.of("udp", List.of("$(reboot)")), true, List.of()))
                 .last()
                 .asString()
                 .endsWith("onlink set 'udp=$(reboot)'");

@@ -13,6 +13,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.NodeStateFile;
 import io.onlink.feature.access.DenialLog;
 import io.onlink.feature.access.Flow;
+import io.onlink.feature.access.LockOut;
 import io.onlink.feature.access.Policies;
 import io.onlink.feature.access.Senders;
 import io.onlink.linux.Namespace;
@@ -70,12 +71,12 @@ class LockOutTest {
         new NodeStateFile(directory, new NodeName("db-1")).keep(1, 1, List.of(Prefix.parse(stored)));
         String host = "lan=none subnet=" + subnet + " state-dir=" + directory + " run-dir=" + directory;
         Namespace.inside(() -> {
-            assertThat(LockOut.risks(config(host), config(host + " allow=ops:all")))
+            assertThat(Risks.lockOut(config(host), config(host + " allow=ops:all")))
                     .as("enforce needs no table")
                     .isEmpty();
             Policies.install(config("access=count"), PEERS);
             Namespace.run("nft add element inet onlink-access denied-ports4 { 10.42.4.0 . 10.42.1.1 . tcp . 22 }");
-            assertThat(LockOut.risks(config(host + " access=count"), config(host)))
+            assertThat(Risks.lockOut(config(host + " access=count"), config(host)))
                     .singleElement()
                     .asString()
                     .contains("would deny 10.42.4.0");
@@ -84,10 +85,10 @@ class LockOutTest {
 
     @Test
     void countComesBeforeEnforce() throws ConfigException {
-        List<String> risks = LockOut.risks(config("access=off"), config("access=enforce"));
+        List<String> risks = Risks.lockOut(config("access=off"), config("access=enforce"));
         assertThat(risks).singleElement().asString().endsWith("onlink set access=count");
 
-        assertThat(LockOut.risks(config("access=off"), config("access=count"))).isEmpty();
+        assertThat(Risks.lockOut(config("access=off"), config("access=count"))).isEmpty();
     }
 
     @Test
@@ -101,12 +102,12 @@ class LockOutTest {
     void missingTableIsNoEvidence(@TempDir Path directory) throws Exception {
         Config counting = config("access=count state-dir=" + directory + " run-dir=" + directory);
         Namespace.inside(() -> {
-            assertThat(LockOut.risks(counting, config("access=enforce")))
+            assertThat(Risks.lockOut(counting, config("access=enforce")))
                     .singleElement()
                     .asString()
                     .contains("counted nothing");
             Policies.install(counting, PEERS);
-            assertThat(LockOut.risks(counting, config("access=enforce"))).isEmpty();
+            assertThat(Risks.lockOut(counting, config("access=enforce"))).isEmpty();
         });
     }
 }

@@ -63,6 +63,7 @@ public final class LoopSettings {
                 probes,
                 UnaryOperator.identity(),
                 UnaryOperator.identity(),
+                Gate.OPEN,
                 newcomers,
                 "choose another --subnet");
     }

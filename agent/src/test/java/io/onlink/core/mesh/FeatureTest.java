@@ -52,6 +52,6 @@ class FeatureTest {
 
     @Test
     void unknownBitsAreIgnored() {
-        assertThat(Feature.decode(0x8000_0003)).containsExactlyInAnyOrder(Feature.DIRECT, Feature.UDP);
+        assertThat(Feature.decode(1 << 24 | 3)).containsExactlyInAnyOrder(Feature.DIRECT, Feature.UDP);
     }
 }

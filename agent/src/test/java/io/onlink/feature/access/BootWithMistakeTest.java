@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
+import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.boot.BootSettings;
 import io.onlink.feature.boot.EarlyAccess;
@@ -81,6 +82,16 @@ class BootWithMistakeTest {
         runAgent("access=enforce");
         assertThat(boot(text).access()).isEqualTo(Config.AccessMode.OFF);
         assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void followerOfTheMeshStaysClosedUnlessItNamesAccess() throws Exception {
+        runAgent("access=enforce");
+        ListFile.settings(StateDirectory.of(state))
+                .keepNow(List.of("settings 1 1 4810b00d access=enforce -", "4810b00d"));
+
+        assertThat(boot(RIGHT).access()).isEqualTo(Config.AccessMode.ENFORCE);
+        assertThat(boot(RIGHT + "access: off").access()).isEqualTo(Config.AccessMode.OFF);
     }
 
     @ParameterizedTest

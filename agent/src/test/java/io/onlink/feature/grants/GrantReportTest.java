@@ -50,8 +50,8 @@ class GrantReportTest {
         Path file = Files.writeString(etc.resolve("authority.pub"), FILES.publicPem() + successor);
         Config config = new ConfigReader()
                 .read(List.of("--subnet=10.42.2.0/24", "--authority=" + file, "--grant=/dev/null"), Map.of());
-        GrantReport report =
-                new GrantReport(config, Authority.parse(Files.readString(file)), member("b", 2, "10.42.2.0/24", false));
+        GrantReport report = new GrantReport(
+                () -> config, Authority.parse(Files.readString(file)), member("b", 2, "10.42.2.0/24", false));
         assertThat(notes(report)).isEmpty();
 
         Files.writeString(file, successor);

@@ -47,7 +47,8 @@ class ServicesTest {
 
     private void start(String settings) throws ConfigException {
         config = Policies.config(settings);
-        services = new Services(config, Policies.SUBNETS, new Stored<>(drained, list -> drained = list), () -> {});
+        services =
+                new Services(() -> config, Policies.SUBNETS, new Stored<>(drained, list -> drained = list), () -> {});
     }
 
     /** Each offer has the form HOST SERVICE ADDRESS... The host "off" has lost its routes. */

@@ -23,17 +23,9 @@ public final class DroppedRules {
         if (dropped.isEmpty()) {
             return;
         }
-        boolean dryRun = call.has(Options.DRY_RUN);
-        call.out()
-                .println("warning: " + before.nodeName() + (dryRun ? " would lose" : " loses")
-                        + " these rules; allow+= adds a rule and keeps the others:");
-        dropped.forEach(rule -> call.out().println("  " + rule));
-        if (dryRun) {
+        ask(call, before.nodeName(), dropped);
+        if (call.has(Options.DRY_RUN)) {
             return;
-        }
-        boolean asks = call.streams().terminal() && Streams.isTerminal(0) && !call.has(Options.ANYWAY);
-        if (asks && !Questions.atTerminal(call.streams(), false).confirm("Drop these rules?")) {
-            throw new ExitException(1, "nothing was changed on " + before.nodeName());
         }
         List<String> words = new ArrayList<>(call.flags());
         if (before.access() != after.access()) {
@@ -49,6 +41,19 @@ public final class DroppedRules {
         call.out()
                 .println("To restore the old rules, run on " + before.nodeName() + ": onlink set "
                         + words.stream().map(Problem::word).collect(Collectors.joining(" ")));
+    }
+
+    /** Lists the rules that a host or the mesh loses. Throws if the user at a terminal declines. */
+    public static void ask(Invocation call, String owner, List<String> dropped) throws ExitException {
+        boolean dryRun = call.has(Options.DRY_RUN);
+        call.out()
+                .println("warning: " + owner + (dryRun ? " would lose" : " loses")
+                        + " these rules; allow+= adds a rule and keeps the others:");
+        dropped.forEach(rule -> call.out().println("  " + rule));
+        boolean asks = !dryRun && call.streams().terminal() && Streams.isTerminal(0) && !call.has(Options.ANYWAY);
+        if (asks && !Questions.atTerminal(call.streams(), false).confirm("Drop these rules?")) {
+            throw new ExitException(1, "nothing was changed on " + owner);
+        }
     }
 
     private static List<String> onlyIn(Config one, Config other) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -51,6 +52,11 @@ public record AuthorityDirectory(Path path, String option) {
     private static final String ENDED = "ended";
 
     private static final String ENDED_FORMAT = "# onlink ended 1";
+
+    /** The file with the last line of the mesh's settings that was issued with this key. */
+    private static final String SETTINGS = "settings";
+
+    private static final String SETTINGS_FORMAT = "# onlink settings 1";
     private static final int MAX_KEY_BYTES = 8192;
     private static final int MAX_LIST_BYTES = 16 << 20;
 
@@ -204,6 +210,18 @@ public record AuthorityDirectory(Path path, String option) {
             }
         });
         return list;
+    }
+
+    public <T> Optional<T> lastSettings(Function<String, T> parser) throws ExitException {
+        List<T> lines = new ArrayList<>();
+        readLines(SETTINGS, SETTINGS_FORMAT, line -> lines.add(parser.apply(line.strip())));
+        return lines.stream().findFirst();
+    }
+
+    public void keepSettings(String line) throws ExitException {
+        if (Files.isWritable(path)) {
+            writeLines(SETTINGS, SETTINGS_FORMAT, List.of(line));
+        }
     }
 
     private void readLines(String name, String format, Consumer<String> parser) throws ExitException {

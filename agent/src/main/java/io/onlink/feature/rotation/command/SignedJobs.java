@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Runs a command's jobs in the agent, prints their output, and signs them if this host has the authority's key. */
 public final class SignedJobs {
     final AgentClient agent;
-    final Optional<AuthorityDirectory> directory;
+    public final Optional<AuthorityDirectory> directory;
 
     private final Invocation call;
     private final Optional<AuthorityKey> authority;
@@ -39,7 +39,12 @@ public final class SignedJobs {
 
     /** Returns the authority's signature of the job's statement, or {@link KnownNode#NONE} without an authority. */
     public String approve(KeyJob.Result job) {
-        return authority.map(key -> key.approve(job.statement().orElseThrow())).orElse(KnownNode.NONE);
+        return signs() ? approve(job.statement().orElseThrow()) : KnownNode.NONE;
+    }
+
+    /** Does the same for a statement that the command has made itself. The signature of a text is always the same. */
+    public String approve(String statement) {
+        return authority.map(key -> key.approve(statement)).orElse(KnownNode.NONE);
     }
 
     /** Asks the user at the terminal. Without a terminal, the answer is no. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -61,6 +62,10 @@ public final class Coordinator {
         this.parts = parts;
         this.random = random;
         this.news = new News(parts, random);
+    }
+
+    public Parts parts() {
+        return parts;
     }
 
     public void list(boolean json, Transcript out) {
@@ -210,6 +215,7 @@ public final class Coordinator {
             }
             parts.orders.send(reachable(List.of(target)), host -> order, Planning.PATIENCE, any -> {});
             report(name, others, receipts, out);
+            parts.own.passenger.afterRemoval(out);
             if (then == Then.KEEP) {
                 out.say(name + " still has the mesh key. " + JobLines.advise("onlink key rotate") + " changes it.");
                 out.end();
@@ -269,6 +275,8 @@ public final class Coordinator {
      */
     public void spread(List<Advertisement> alive) {
         parts.hosts.hear(alive);
-        news.spread();
+        Set<NodeName> arrived = Set.copyOf(parts.hosts.register.takeArrived());
+        news.spread(arrived);
+        parts.own.passenger.spread(parts, alive, arrived);
     }
 }

@@ -57,7 +57,7 @@ public final class Hosts {
     }
 
     /** Returns the peers that this host routes to, and the unreachable hosts that are expected back, sorted by name. */
-    List<HostEntry> all() {
+    public List<HostEntry> all() {
         return register.members().stream()
                 .sorted(Comparator.comparing(HostEntry::name))
                 .toList();

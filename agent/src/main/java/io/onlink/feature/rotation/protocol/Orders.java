@@ -43,7 +43,10 @@ public final class Orders {
      * long. Gossip detects any longer outage, and then also the host's return, at which the host is told what it has
      * missed.
      */
-    static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
+    public static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
+
+    /** At most this many lines of a text in a receipt are kept. */
+    private static final int MAX_TEXTS = 8;
 
     private final Self self;
     private final Hosts hosts;
@@ -61,7 +64,7 @@ public final class Orders {
         this.random = random;
     }
 
-    Signed sign(Order.Builder order) {
+    public Signed sign(Order.Builder order) {
         return OrderCodec.sign(
                 order.setSender(self.name().text()).setId(random.nextLong()).build(), Purpose.ORDER, self.keys());
     }
@@ -73,7 +76,7 @@ public final class Orders {
      * @param patience how long each host has to answer with a receipt
      * @param done gets the receipts that have arrived, by sender
      */
-    void send(
+    public void send(
             Collection<HostEntry> to,
             Function<HostEntry, Signed> order,
             Duration patience,
@@ -131,6 +134,20 @@ public final class Orders {
         }
     }
 
+    /** Runs a task later, on the thread of the orders. */
+    public void after(Duration delay, Runnable task) {
+        link.after(delay, task);
+    }
+
+    private static String text(String received) {
+        return Problem.printable(Report.clipped(received, Report.MAX_TEXT));
+    }
+
+    private static String texts(String received) {
+        return OrderCodec.lines(
+                received.lines().limit(MAX_TEXTS).map(Orders::text).toList());
+    }
+
     /**
      * This record has a signed request, its receiver, and the request's hash, which the reply must quote. Records with
      * the same request share one copy of it, because a request can be long.
@@ -152,6 +169,10 @@ public final class Orders {
 
         private final Function<HostEntry, Signed> order;
         private final Round<HostEntry> round;
+
+        /** A line of settings can be long, so only that of a single receiver is kept. */
+        private final boolean keepsLines;
+
         private final Consumer<Map<NodeName, Receipt>> done;
 
         Delivery(
@@ -161,6 +182,7 @@ public final class Orders {
                 Consumer<Map<NodeName, Receipt>> done) {
             this.order = order;
             this.done = done;
+            this.keepsLines = to.size() == 1;
             List<HostEntry> peers =
                     to.stream().filter(host -> !host.equals(self.host())).toList();
             this.round =
@@ -196,7 +218,7 @@ public final class Orders {
             receipts.put(
                     sender.name(),
                     Receipt.newBuilder()
-                            .setRefusal(Problem.printable(Report.clipped(receipt.getRefusal(), Report.MAX_TEXT)))
+                            .setRefusal(text(receipt.getRefusal()))
                             .setSuperseded(receipt.getSuperseded())
                             .setNumber(receipt.getNumber())
                             .setKeys(OrderCodec.lines(OrderCodec.fingerprints(receipt.getKeys())))
@@ -206,6 +228,11 @@ public final class Orders {
                                             ? receipt.getBox()
                                             : ByteString.EMPTY)
                             .setOthers(OrderCodec.lines(news))
+                            .setSettings(keepsLines ? receipt.getSettings() : "")
+                            .setRisks(texts(receipt.getRisks()))
+                            .setPending(receipt.getPending())
+                            .setOwn(texts(receipt.getOwn()))
+                            .setAttempt(receipt.getAttempt())
                             .build());
         }
 

@@ -45,6 +45,7 @@ public final class Recipient {
     private final RotationIo link;
     private final Listener listener;
     private final TokenBucket questions;
+    final Passenger passenger;
 
     /**
      * During a key rotation, the new mesh key is sent to this host encrypted for this key pair. The field is null when
@@ -101,7 +102,8 @@ public final class Recipient {
         }
     }
 
-    public Recipient(Self self, KeyStore store, Hosts hosts, RotationIo link, Listener listener) {
+    public Recipient(Self self, KeyStore store, Hosts hosts, RotationIo link, Listener listener, Passenger passenger) {
+        this.passenger = passenger;
         this.self = self;
         this.store = store;
         this.hosts = hosts;
@@ -128,7 +130,7 @@ public final class Recipient {
         if (!isMember || !OrderCodec.isFrom(sender, signed, Purpose.ORDER)) {
             return Optional.empty();
         }
-        if (order.getStep() == Step.ASK && !questions.take(link.now())) {
+        if ((order.getStep() == Step.ASK || order.getStep() == Step.CHECK_SETTINGS) && !questions.take(link.now())) {
             return Optional.empty();
         }
         Receipt.Builder receipt =
@@ -138,6 +140,7 @@ public final class Recipient {
                 case ASK -> {}
                 case REMOVE -> remove(order, sender);
                 case FORGET -> forget(order);
+                case SETTINGS, CHECK_SETTINGS -> passenger.handle(order, sender.name(), receipt);
                 case PROMISE, INSTALL, USE, RETIRE -> rotate(order, signed, sender);
                 case UNRECOGNIZED -> throw new Refusal("its version is too old", false);
             }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param acceptsKeys the setting accept-keys
  */
 public record Self(HostEntry host, NodeKeyPair keys, boolean acceptsKeys, Optional<Authority> authority) {
-    NodeName name() {
+    public NodeName name() {
         return host.name();
     }
 

@@ -20,11 +20,11 @@ public final class Transcript {
         return new Part(List.copyOf(lines.subList(Math.min(position, lines.size()), lines.size())), ended);
     }
 
-    synchronized void say(String text) {
+    public synchronized void say(String text) {
         add(JobLines.OUTPUT, text);
     }
 
-    synchronized void fail(String text) {
+    public synchronized void fail(String text) {
         add(JobLines.ERROR, text);
         end();
     }
@@ -55,7 +55,7 @@ public final class Transcript {
         end();
     }
 
-    synchronized void end() {
+    public synchronized void end() {
         ended = true;
     }
 

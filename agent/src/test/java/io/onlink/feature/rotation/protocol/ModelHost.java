@@ -107,7 +107,7 @@ final class ModelHost implements KeyStore, Recipient.Listener {
                 () -> Instant.ofEpochSecond(seconds()),
                 new HostRegister.Listener() {});
         Hosts hosts = new Hosts(name, register, new Forgettings(disk.forgotten()), exclusions);
-        Recipient own = new Recipient(self, this, hosts, link, this);
+        Recipient own = new Recipient(self, this, hosts, link, this, mesh.passengers.apply(this));
         parts = new Coordinator.Parts(
                 self, this, hosts, own, new Orders(self, hosts, own, link, mesh.random), this::seconds);
         coordinator = new Coordinator(parts, mesh.random);

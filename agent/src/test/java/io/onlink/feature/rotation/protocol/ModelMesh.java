@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Hosts on a virtual clock. A frame arrives if its receiver has the key that its sender encrypts with, as in gossip. */
@@ -37,6 +38,9 @@ final class ModelMesh {
 
     private final Queue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
+    /** Creates the other feature of each agent that starts. */
+    Function<ModelHost, Passenger> passengers = host -> new NoPassenger();
+
     private long now;
     private long scheduled;
 

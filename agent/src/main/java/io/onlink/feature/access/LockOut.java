@@ -1,16 +1,8 @@
-package io.onlink.cli.setup;
+package io.onlink.feature.access;
 
 import io.onlink.base.config.AccessRule;
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.Peer;
-import io.onlink.feature.access.AccessPolicy;
-import io.onlink.feature.access.AccessTable;
-import io.onlink.feature.access.Denial;
-import io.onlink.feature.access.DenialLog;
-import io.onlink.feature.access.Flow;
-import io.onlink.feature.access.OpenConnections;
-import io.onlink.feature.access.Senders;
 import io.onlink.linux.model.KernelException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,33 +14,28 @@ import java.util.Map;
  * Finds the connections that a change of the access rules would cut, so that {@code onlink set} can refuse it. The evidence is in
  * the kernel: open connections, and the packets that the mode count has noted.
  */
-record LockOut(Config before, Config after, List<Prefix> subnets, Senders senders) {
+public record LockOut(Config before, Config after, List<Prefix> subnets, Senders senders) {
     /** The reasons on this host. Each one needs the decision of a person. */
-    static List<String> risks(Config before, Config after) {
+    public List<String> risks() {
         if (after.access() != Config.AccessMode.ENFORCE) {
             return List.of();
         } else if (before.access() == Config.AccessMode.OFF) {
-            return List.of(
-                    "access=enforce may cut off hosts, and only count shows which; let the usual traffic run with that mode first: onlink set access=count");
+            return List.of("access=enforce may cut off hosts, and only count shows which;"
+                    + " let the usual traffic run with that mode first: "
+                    + Denial.forHost(after, "onlink set access=count"));
         }
-        Risks.Mesh mesh = Risks.Mesh.read(before);
-        Senders senders = Senders.of(mesh.peers().stream()
-                .map(advert -> new Peer(advert.name(), advert.nodeIp(), advert.subnets()))
-                .toList());
-        LockOut check = new LockOut(
-                before, after, before.autoSubnet().isPresent() ? mesh.ownSubnets() : before.subnets(), senders);
         try {
             if (before.access() == Config.AccessMode.COUNT && !AccessTable.exists()) {
                 return List.of(
                         "the access rules have counted nothing, because the kernel does not have them; start the agent first");
             }
-            return check.risks(DenialLog.read(), OpenConnections.read());
+            return risks(DenialLog.read(), OpenConnections.read());
         } catch (KernelException | IOException e) {
             return List.of("cannot tell which connections the access rules would cut: " + e.getMessage());
         }
     }
 
-    List<String> risks(DenialLog log, List<Flow> open) {
+    public List<String> risks(DenialLog log, List<Flow> open) {
         boolean counted = before.access() == Config.AccessMode.COUNT;
         AccessPolicy old = AccessPolicy.now(before, subnets);
         AccessPolicy next = AccessPolicy.now(after, subnets);

@@ -1,0 +1,296 @@
+package io.onlink.feature.meshsettings;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.core.loop.Gate;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.Stored;
+import io.onlink.core.status.Code;
+import io.onlink.core.status.NodeStatus;
+import io.onlink.core.status.Problem;
+import io.onlink.core.status.Report;
+import io.onlink.extension.LiveConfig;
+import io.onlink.extension.Subsystem;
+import io.onlink.feature.grants.Authority;
+import io.onlink.observe.history.History;
+import io.onlink.observe.history.HistoryEvent;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the newest line of the mesh's settings that this host knows, and puts its values in force. It is thread-safe.
+ *
+ * <p>A line is an <em>orphan</em> if this host has none of the mesh keys left with which it stored the line, or if its
+ * authority has not signed the line. An orphan stays in force, is not passed on, and gives way to any valid line.
+ */
+public final class MeshSettings implements Subsystem, Gate {
+    private final LiveConfig settings;
+    private final Stored<String> file;
+    private final Optional<Authority> authority;
+    private final History history;
+    private final Runnable passSoon;
+
+    private List<String> keys;
+    private List<String> storedKeys = List.of();
+    private @Nullable SettingsLine inForce;
+    private boolean isSigned;
+
+    private boolean waiting;
+    private boolean waitsInThisPass;
+    private @Nullable SettingsLine ofThisPass;
+    private @Nullable SettingsLine applied;
+    private volatile List<NodeName> oldAgents = List.of();
+
+    /** Puts the stored line in force, and changes nothing in the kernel. */
+    public MeshSettings(
+            LiveConfig settings,
+            Stored<String> file,
+            Keyring keys,
+            Optional<Authority> authority,
+            History history,
+            Runnable passSoon) {
+        this.settings = settings;
+        this.file = file;
+        this.authority = authority;
+        this.history = history;
+        this.passSoon = passSoon;
+        this.keys = keys.fingerprints();
+        lineIn(file.last()).ifPresent(line -> {
+            storedKeys = List.of(file.last().get(1).split(" ", -1));
+            enforce(line);
+        });
+        keysChanged(keys);
+    }
+
+    /** Returns the line among the lines of the state file {@code settings}. */
+    public static Optional<SettingsLine> lineIn(List<String> file) {
+        return file.size() == 2 ? SettingsLine.read(file.get(0)) : Optional.empty();
+    }
+
+    private void enforce(SettingsLine line) {
+        inForce = line;
+        isSigned = isApproved(line.statement(), line.approval());
+        // An entry of this list can make a host's own rule for a service apply, so it needs the authority's word.
+        MeshValues values = isSigned && authority.isPresent()
+                ? line.values()
+                : line.values().with(Setting.SERVICE_HOSTS, List.of());
+        settings.followMesh(own -> values.over(own, line.serial()));
+    }
+
+    boolean isApproved(String statement, String approval) {
+        return authority.map(signer -> signer.approves(statement, approval)).orElse(true);
+    }
+
+    @Override
+    public synchronized void keysChanged(Keyring now) {
+        keys = now.fingerprints();
+        if (isOfThisMesh() && !keys.equals(storedKeys)) {
+            store();
+        }
+    }
+
+    private void store() {
+        storedKeys = keys;
+        file.keep().accept(List.of(String.valueOf(inForce), String.join(" ", keys)));
+    }
+
+    /** Returns whether this host has a line of its present mesh, even if the signature of that line fails. */
+    synchronized boolean isOfThisMesh() {
+        return inForce != null && !Collections.disjoint(keys, storedKeys);
+    }
+
+    /** Returns the line that this host passes on. */
+    synchronized Optional<SettingsLine> line() {
+        return inForce().filter(any -> isSigned && isOfThisMesh());
+    }
+
+    /** Returns the line whose values are in force, which may be an orphan. */
+    synchronized Optional<SettingsLine> inForce() {
+        return Optional.ofNullable(inForce);
+    }
+
+    synchronized boolean isWaiting() {
+        return waiting && inForce == null;
+    }
+
+    synchronized String meshKey() {
+        return keys.get(0);
+    }
+
+    /** Returns the serial of the next change. */
+    synchronized long nextSerial() {
+        return 1
+                + inForce()
+                        .filter(any -> isOfThisMesh())
+                        .map(line -> line.rank(meshKey()))
+                        .orElse(0L);
+    }
+
+    /** Takes the line if it is valid, and newer than this host's. */
+    synchronized void offer(SettingsLine offered, NodeName from) {
+        boolean isNewer = line().map(own -> offered.isAfter(own, meshKey())).orElse(true);
+        if (!isNewer || !isApproved(offered.statement(), offered.approval())) {
+            return;
+        }
+        MeshValues before = inForce().map(SettingsLine::values).orElse(MeshValues.NONE);
+        boolean displaces =
+                line().filter(own -> own.serial() == offered.serial()).isPresent();
+        enforce(offered);
+        store();
+        history.addAndLog(
+                HistoryEvent.What.MESH_SETTINGS,
+                from.text(),
+                "change " + offered.serial() + " of the mesh's settings"
+                        + (displaces ? " replaces another with that number" : "") + ", says " + from + ": "
+                        + before.readable().changesTo(offered.values().readable()),
+                Map.of("serial", Long.toString(offered.serial())));
+        passSoon.run();
+    }
+
+    Config present() {
+        return settings.get();
+    }
+
+    /** Returns the settings that this host would have with the draft. */
+    Config with(SettingsLine draft) {
+        return draft.over(settings.own());
+    }
+
+    /** Returns the keys of the mesh's settings for which this host keeps its own value. */
+    List<String> ownKeys() {
+        Config own = settings.own();
+        return Stream.concat(
+                        own.sharedRules().stream(),
+                        MeshValues.SETTINGS.stream().filter(setting -> MeshValues.isOwn(own, setting)))
+                .distinct()
+                .map(Setting::key)
+                .toList();
+    }
+
+    /** Returns whether a pass has put the present line into the kernel. */
+    synchronized boolean isApplied() {
+        return Objects.equals(applied, inForce);
+    }
+
+    @Override
+    public synchronized Set<Feature> advertise(Set<Feature> features) {
+        Set<Feature> all = EnumSet.of(Feature.TAKES_SETTINGS);
+        all.addAll(features);
+        all.remove(Feature.HAS_SETTINGS);
+        all.addAll(isOfThisMesh() ? Set.of(Feature.HAS_SETTINGS) : Set.of());
+        return all;
+    }
+
+    @Override
+    public synchronized boolean isClosed(BooleanSupplier memberHasSettings) {
+        ofThisPass = inForce;
+        waitsInThisPass = !isOfThisMesh() && memberHasSettings.getAsBoolean();
+        waiting |= waitsInThisPass;
+        return waitsInThisPass;
+    }
+
+    @Override
+    public synchronized void afterPass(PassReport report) {
+        passed(report.result() != null);
+        oldAgents = inForce == null
+                ? List.of()
+                : report.status().view().peers().stream()
+                        .filter(peer -> !peer.features().contains(Feature.TAKES_SETTINGS))
+                        .map(Peer::name)
+                        .toList();
+    }
+
+    /** This host is ready only after the pass that has admitted its peers. */
+    synchronized void passed(boolean succeeded) {
+        if (succeeded) {
+            applied = ofThisPass;
+            waiting = waitsInThisPass;
+        }
+    }
+
+    /** Returns {@code reported} with what other hosts compare of the mesh's settings. */
+    public Map<String, String> addTo(Map<String, String> reported) {
+        Map<String, String> all = new LinkedHashMap<>(reported);
+        all.put(
+                Report.MESH_SETTINGS,
+                line().map(line -> "change " + line.serial()).orElse("none"));
+        if (!overridden().isEmpty()) {
+            all.put(Report.OWN_SETTINGS, String.join(",", overridden()));
+        }
+        return all;
+    }
+
+    /** Returns the keys that this host names although the mesh has a value for them. */
+    private List<String> overridden() {
+        Config own = settings.own();
+        MeshValues values = line().map(SettingsLine::values).orElse(MeshValues.NONE);
+        return Stream.concat(own.sharedRules().stream(), MeshValues.SETTINGS.stream())
+                .filter(own::isSet)
+                .filter(setting -> values.has(
+                        setting == Setting.ALLOW || setting == Setting.SHARED_RULES ? Setting.ACCESS : setting))
+                .distinct()
+                .map(Setting::key)
+                .toList();
+    }
+
+    @Override
+    public synchronized void describe(NodeStatus.Builder to) {
+        to.readyIf(!waiting);
+        if (waiting) {
+            to.problem(
+                    Code.STARTING.error("this host admits no new peer until a member has sent it the mesh's settings"));
+        }
+        if (inForce == null || inForce.values().equals(MeshValues.NONE)) {
+            return;
+        }
+        MeshValues values = inForce.values();
+        to.fact(
+                "settings",
+                "change " + inForce.serial() + " of the mesh sets "
+                        + Problem.printable(String.join(", ", values.byKey().keySet())));
+        if (line().isEmpty()) {
+            to.problem(orphan(values));
+        } else if (!oldAgents.isEmpty()) {
+            to.problem(Code.MESH_SETTINGS
+                    .error("the mesh's settings are not in force on " + Problem.some(oldAgents)
+                            + ", whose agent is too old")
+                    .advise("upgrade Onlink there"));
+        }
+        if (!values.readable().equals(values)) {
+            to.problem(Code.MESH_SETTINGS
+                    .error("this agent cannot read all of the mesh's settings")
+                    .advise("upgrade Onlink here"));
+        }
+        if (!overridden().isEmpty()) {
+            to.problem(Code.MESH_SETTINGS
+                    .note("this host names " + String.join(", ", overridden())
+                            + " itself, so it does not follow the mesh in that")
+                    .run("to follow the mesh", "onlink unset " + String.join(" ", overridden())));
+        }
+    }
+
+    private Problem orphan(MeshValues values) {
+        String keysOfValues = String.join(" ", values.readable().byKey().keySet());
+        return Code.MESH_SETTINGS
+                .error("this host keeps settings "
+                        + (isOfThisMesh() ? "that its authority has not signed" : "from a mesh with another key")
+                        + ", and cannot pass them on to new hosts")
+                .run(
+                        "to drop them, run 'onlink unset --all " + keysOfValues + "'; to keep them, run"
+                                + (authority.isPresent() ? " on the authority's host" : ""),
+                        values.command());
+    }
+}

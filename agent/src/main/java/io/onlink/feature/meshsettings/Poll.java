@@ -1,0 +1,215 @@
+package io.onlink.feature.meshsettings;
+
+import io.onlink.base.config.Setting;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.HostEntry;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.rotation.protocol.Coordinator;
+import io.onlink.proto.v1.Order;
+import io.onlink.proto.v1.Receipt;
+import io.onlink.proto.v1.Signed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Sends one order about the mesh's settings to all hosts that take it, and evaluates their receipts. */
+final class Poll {
+    /** A host has this long for each answer. Gossip finds a host that has just died within that time. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /** A pending host is asked again for this long, which covers five tests of ESP and the move to WireGuard. */
+    private static final Duration PENDING = Duration.ofSeconds(30);
+
+    /** Each member adds this to {@link #PENDING}. */
+    private static final Duration PER_HOST = Duration.ofMillis(20);
+
+    private static final int MOST_LISTED = 20;
+
+    private final Coordinator.Parts parts;
+    private final SettingsOrders orders;
+    private final Duration pause;
+    private final List<HostEntry> asked = new ArrayList<>();
+    private final Map<NodeName, Receipt> receipts = new TreeMap<>();
+
+    /** {@code pause} is the time after which a pending host is asked again. */
+    Poll(Coordinator.Parts parts, SettingsOrders orders, Duration pause) {
+        this.parts = parts;
+        this.orders = orders;
+        this.pause = pause;
+        asked.add(parts.self().host());
+        asked.addAll(orders.reachable(parts, Feature.TAKES_SETTINGS));
+    }
+
+    /** Calls {@code done} when no host is pending any more, or when the time is over. */
+    void ask(Order.Builder order, Consumer<Map<NodeName, Receipt>> done) {
+        ask(asked, order, PENDING.plus(PER_HOST.multipliedBy(asked.size())).dividedBy(pause), done);
+    }
+
+    private void ask(List<HostEntry> hosts, Order.Builder order, long repeats, Consumer<Map<NodeName, Receipt>> done) {
+        Signed signed = parts.orders().sign(order);
+        parts.orders().send(hosts, host -> signed, PATIENCE, answers -> {
+            receipts.putAll(answers);
+            List<HostEntry> pending = hostsWith(Receipt::getPending).stream()
+                    .filter(host -> answers.containsKey(host.name()))
+                    .toList();
+            if (pending.isEmpty()
+                    || repeats == 0
+                    || !hostsWith(Receipt::getSuperseded).isEmpty()) {
+                done.accept(receipts);
+            } else {
+                parts.orders().after(pause, () -> ask(pending, order, repeats - 1, done));
+            }
+        });
+    }
+
+    List<HostEntry> hostsWith(Predicate<Receipt> which) {
+        return asked.stream()
+                .filter(host -> receipt(host).filter(which).isPresent())
+                .toList();
+    }
+
+    private Optional<Receipt> receipt(HostEntry host) {
+        return Optional.ofNullable(receipts.get(host.name()));
+    }
+
+    /** No other host has got the order then. */
+    boolean refusesHere() {
+        return receipt(parts.self().host())
+                .filter(receipt -> receipt.getRefusal().isEmpty())
+                .isEmpty();
+    }
+
+    /** Returns the lines of this text from all receipts, each after the names of its hosts. */
+    List<String> lines(Function<Receipt, String> text) {
+        Map<String, List<NodeName>> hosts = new LinkedHashMap<>();
+        receipts.forEach((host, receipt) -> text.apply(receipt)
+                .lines()
+                .forEach(line ->
+                        hosts.computeIfAbsent(line, any -> new ArrayList<>()).add(host)));
+        return hosts.entrySet().stream()
+                .map(one -> Problem.some(one.getValue()) + ": " + one.getKey())
+                .toList();
+    }
+
+    /** Says so if at most half of the lasting hosts have accepted the order. Agents of 0.8.0 do not count. */
+    Optional<String> minority() {
+        Set<Long> ephemeral = orders.runsWith(Feature.EPHEMERAL);
+        Set<NodeName> old = tooOld();
+        List<HostEntry> all =
+                members().stream().filter(host -> !old.contains(host.name())).toList();
+        List<HostEntry> permanent = all.stream()
+                .filter(host -> !ephemeral.contains(host.boot()))
+                .filter(host -> !(host.equals(parts.self().host())
+                        && orders.settings.present().ephemeral()))
+                .toList();
+        List<HostEntry> lasting = permanent.isEmpty() ? all : permanent;
+        long accepted = lasting.stream()
+                .filter(host ->
+                        receipt(host).filter(one -> one.getRefusal().isEmpty()).isPresent())
+                .count();
+        return Optional.of("only " + accepted + " of " + lasting.size() + (permanent.isEmpty() ? "" : " permanent")
+                        + " hosts answer")
+                .filter(any -> 2 * accepted <= lasting.size());
+    }
+
+    /** A host without a subnet is left out, because it gets the settings before its first peer. */
+    private List<HostEntry> members() {
+        return Stream.concat(Stream.of(parts.self().host()), parts.hosts().all().stream())
+                .filter(host -> host.state() != HostEntry.State.CHOOSING)
+                .toList();
+    }
+
+    private Set<NodeName> tooOld() {
+        Set<Long> current = orders.runsWith(Feature.TAKES_SETTINGS);
+        return parts.hosts().all().stream()
+                .filter(host -> host.state() == HostEntry.State.ALIVE && !current.contains(host.boot()))
+                .map(HostEntry::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Why a host does not follow a change. {@code fails} says that the command's job is not done because of that. */
+    private record Exemption(NodeName host, String reason, boolean fails) {}
+
+    private List<Exemption> exemptions(Optional<SettingsLine> base, SettingsLine line) {
+        List<Setting> changed =
+                base.map(SettingsLine::values).orElse(MeshValues.NONE).differences(line.values());
+        List<String> keys = changed.isEmpty()
+                ? List.copyOf(line.values().byKey().keySet())
+                : changed.stream().map(Setting::key).toList();
+        Set<NodeName> old = tooOld();
+        return members().stream()
+                .flatMap(host -> exemption(host, keys, old).stream())
+                .toList();
+    }
+
+    private Optional<Exemption> exemption(HostEntry host, List<String> keys, Set<NodeName> old) {
+        BiFunction<String, Boolean, Optional<Exemption>> because =
+                (reason, fails) -> Optional.of(new Exemption(host.name(), reason, fails));
+        Receipt receipt = receipts.get(host.name());
+        if (old.contains(host.name())) {
+            return because.apply("its agent is too old; upgrade Onlink there", true);
+        } else if (receipt == null && host.state() != HostEntry.State.ALIVE) {
+            return because.apply("is silent, so it was not checked; it gets the change when it returns", false);
+        } else if (receipt == null) {
+            return asked.contains(host)
+                    ? because.apply("does not answer", true)
+                    : because.apply("has only just joined", false);
+        } else if (!(receipt.getRefusal() + receipt.getRisks()).isEmpty()) {
+            return because.apply(
+                    (receipt.getRefusal() + receipt.getRisks())
+                            .lines()
+                            .findFirst()
+                            .orElse(""),
+                    true);
+        } else if (receipt.getPending()) {
+            return because.apply("has not applied the change; see 'onlink status " + host.name() + "'", true);
+        }
+        List<String> own = receipt.getOwn().lines().toList();
+        List<String> kept = keys.stream().filter(own::contains).toList();
+        if (own.contains(Setting.SHARED_RULES.key())
+                && (kept.contains(Setting.ACCESS.key()) || kept.contains(Setting.ALLOW.key()))) {
+            return because.apply("has shared-rules: true, so it keeps its own rules", true);
+        }
+        return kept.isEmpty() ? Optional.empty() : because.apply("keeps its own " + String.join(" and ", kept), false);
+    }
+
+    /** Returns how many hosts follow the change from {@code base} to {@code line}, and why the others do not. */
+    String summary(Optional<SettingsLine> base, SettingsLine line, String verb) {
+        List<Exemption> all = exemptions(base, line);
+        int hosts = members().size();
+        return (hosts - all.size()) + " of " + hosts
+                + (hosts == 1 ? " host " + verb.replaceAll("^follow", "follows") : " hosts " + verb) + " it"
+                + all.stream()
+                        .sorted(Comparator.comparing(one -> !one.fails))
+                        .limit(MOST_LISTED)
+                        .map(one -> "\n  " + one.host + ": " + one.reason)
+                        .collect(Collectors.joining())
+                + (all.size() > MOST_LISTED ? "\n  and " + (all.size() - MOST_LISTED) + " more" : "");
+    }
+
+    /** Returns why the command that has issued this line must not end with the status 0. */
+    List<String> failures(Optional<SettingsLine> base, SettingsLine line) {
+        List<Exemption> all = exemptions(base, line);
+        List<NodeName> failed =
+                all.stream().filter(Exemption::fails).map(Exemption::host).toList();
+        if (!failed.isEmpty()) {
+            return List.of("change " + line.serial() + " is issued, but it is not in force on " + Problem.some(failed));
+        }
+        return all.size() < members().size()
+                ? List.of()
+                : List.of("change " + line.serial() + " is issued, but no host follows it");
+    }
+}

@@ -1,0 +1,103 @@
+package io.onlink.feature.meshsettings;
+
+import io.onlink.base.config.Config;
+import io.onlink.core.mesh.member.KnownNode;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One version of the mesh's settings, as hosts store it and pass it on.
+ *
+ * @param serial counts the changes from 1
+ * @param attempt counts the drafts for this serial from 1, so that a draft outranks the refused ones before it
+ * @param key the fingerprint of the mesh key with which the issuer encrypted
+ * @param approval the authority's signature of the {@link #statement}, or "-"
+ */
+public record SettingsLine(long serial, int attempt, String key, MeshValues values, String approval) {
+    public static final long MAX_SERIAL = 1L << 62;
+    static final int MAX_ATTEMPT = 999_999_999;
+
+    /** A serial above this one counts only until the mesh key changes, so that a removal ends a blockade. */
+    private static final long LASTING = 1L << 32;
+
+    private static final Pattern LINE =
+            Pattern.compile("settings ([0-9]{1,19}) ([0-9]{1,9}) ([0-9a-f]{8}) ([ -~]{1,32768}) (-|[0-9a-f]{128})");
+
+    public SettingsLine {
+        if (serial < 1 || serial > MAX_SERIAL) {
+            throw new IllegalArgumentException("the serial is out of range");
+        }
+    }
+
+    /** Reads what {@link #toString} has written, and throws an {@link IllegalArgumentException} for any other text. */
+    public static SettingsLine parse(String text) {
+        Matcher parts = LINE.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("this is no line of settings");
+        }
+        SettingsLine line = new SettingsLine(
+                Long.parseLong(parts.group(1)),
+                Integer.parseInt(parts.group(2)),
+                parts.group(3),
+                MeshValues.parse(parts.group(4)),
+                parts.group(5));
+        // Another spelling could grow beyond the limit when it is passed on, and nobody could read it then.
+        if (!line.toString().equals(text)) {
+            throw new IllegalArgumentException("this line of settings is not in its canonical form");
+        }
+        return line;
+    }
+
+    /** Does the same, but returns nothing for any other text. */
+    public static Optional<SettingsLine> read(String text) {
+        try {
+            return Optional.of(parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the serial that counts on a host that encrypts with this mesh key. */
+    long rank(String meshKey) {
+        return key.equals(meshKey) ? serial : Math.min(serial, LASTING);
+    }
+
+    /** Returns whether this line replaces the other one on such a host. No clock has a part in that. */
+    boolean isAfter(SettingsLine other, String meshKey) {
+        return Comparator.<SettingsLine>comparingLong(line -> line.rank(meshKey))
+                        .thenComparingInt(SettingsLine::attempt)
+                        .thenComparing(SettingsLine::toString)
+                        .compare(this, other)
+                > 0;
+    }
+
+    /** Returns the text that the authority signs to issue this line. */
+    public String statement() {
+        return "settings " + serial + " " + attempt + " " + key + " " + values;
+    }
+
+    /** Returns the text that the authority signs to try this line. No host stores a line with that signature. */
+    public String draftStatement() {
+        return "try " + statement();
+    }
+
+    public SettingsLine signed(String signature) {
+        return new SettingsLine(serial, attempt, key, values, signature);
+    }
+
+    SettingsLine unsigned() {
+        return signed(KnownNode.NONE);
+    }
+
+    /** Returns the settings of a host after it has taken this line's values. */
+    public Config over(Config host) {
+        return values.over(host, serial);
+    }
+
+    @Override
+    public String toString() {
+        return statement() + " " + approval;
+    }
+}

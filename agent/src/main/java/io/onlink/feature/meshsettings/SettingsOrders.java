@@ -1,0 +1,223 @@
+package io.onlink.feature.meshsettings;
+
+import io.onlink.base.config.Config;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.member.HostEntry;
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.status.Problem;
+import io.onlink.feature.rotation.protocol.Coordinator;
+import io.onlink.feature.rotation.protocol.Orders;
+import io.onlink.feature.rotation.protocol.Passenger;
+import io.onlink.feature.rotation.protocol.Ring;
+import io.onlink.feature.rotation.protocol.Transcript;
+import io.onlink.proto.v1.Order;
+import io.onlink.proto.v1.Receipt;
+import io.onlink.proto.v1.Signed;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the orders about the mesh's settings, and brings the newest line to the hosts that lack it. In a mesh without
+ * such settings, it sends nothing. Only the thread of the orders uses it, except where a method says otherwise.
+ *
+ * <p>Two changes at once must not both succeed. So a host remembers the newest draft that it has checked, and reports
+ * it when a line arrives that the draft would replace unseen. A change needs a majority for its draft and for its line,
+ * and two majorities share a host.
+ */
+public final class SettingsOrders implements Passenger {
+    /** A host without the settings asks this many members at a time. */
+    private static final int ASKED = 3;
+
+    final MeshSettings settings;
+    private final Consequences consequences;
+    private final Ring ring;
+    private final Random random;
+
+    private volatile @Nullable Promise promise;
+    private volatile @Nullable Contest contest;
+    private boolean isTrying;
+
+    private List<Advertisement> alive = List.of();
+    private String toldOf = "";
+    private int asking;
+
+    /** The newest draft that this host has checked, and the line on which it builds. */
+    private record Promise(SettingsLine draft, Optional<SettingsLine> base) {}
+
+    /** What other hosts have reported while this host had {@code line}: their newest attempt, and a rival draft. */
+    private record Contest(Optional<SettingsLine> line, int attempt, boolean hasRival) {}
+
+    public SettingsOrders(MeshSettings settings, Consequences consequences, Random random) {
+        this.settings = settings;
+        this.consequences = consequences;
+        this.random = random;
+        this.ring = new Ring(random);
+    }
+
+    @Override
+    public void handle(Order order, NodeName sender, Receipt.Builder receipt) {
+        Optional<SettingsLine> offered = SettingsLine.read(order.getSettings());
+        offered.ifPresent(line -> settings.offer(line, sender));
+        Optional<SettingsLine> own = settings.line();
+        receipt.setOwn(String.join("\n", settings.ownKeys()));
+        if (own.isPresent()
+                && offered.map(line -> own.get().isAfter(line, settings.meshKey()))
+                        .orElse(true)) {
+            receipt.setSuperseded(true).setSettings(own.get().toString()).setRefusal("it has a newer change");
+        } else if (!own.equals(offered)) {
+            receipt.setRefusal("it needs the signature of its authority");
+        } else if (order.getStep() == Order.Step.CHECK_SETTINGS) {
+            check(order, receipt);
+        } else if (own.isPresent()) {
+            receipt.setSuperseded(hasRival(own.get()))
+                    .setPending(!settings.isApplied())
+                    .setRisks(consequences.obstacle().get().orElse(""));
+        }
+    }
+
+    private void check(Order order, Receipt.Builder receipt) {
+        SettingsLine draft = SettingsLine.read(order.getDraft()).orElse(null);
+        if (draft == null || !settings.isApproved(draft.draftStatement(), draft.approval())) {
+            receipt.setRefusal(draft == null ? "it cannot read the order" : "it needs the signature of its authority");
+            return;
+        }
+        if (!order.getDryRun() && draft.serial() == settings.nextSerial() && !isOutranked(draft.unsigned())) {
+            promise = new Promise(draft.unsigned(), settings.line());
+        }
+        receipt.setAttempt(nextAttempt() - 1).setSuperseded(!order.getDryRun() && isOutranked(draft.unsigned()));
+        Config before = settings.present();
+        Config after = settings.with(draft);
+        List<String> risks = consequences.risks().apply(before, after);
+        if (!order.getDryRun()
+                && risks.isEmpty()
+                && before.encrypt() != after.encrypt()
+                && after.encrypt() == Config.Encrypt.REQUIRE) {
+            isTrying = true;
+            risks = consequences.tryEncryption().get().stream().toList();
+            receipt.setPending(!risks.isEmpty());
+        } else if (isTrying) {
+            isTrying = false;
+            consequences.endTrial().run();
+        }
+        receipt.setRisks(String.join("\n", risks));
+    }
+
+    private boolean isOutranked(SettingsLine line) {
+        Promise newest = promise;
+        return newest != null
+                && newest.draft.isAfter(line, settings.meshKey())
+                && newest.draft.serial() >= settings.nextSerial() - 1;
+    }
+
+    /** Returns whether a draft may replace this line without building on it. */
+    private boolean hasRival(SettingsLine line) {
+        Promise newest = promise;
+        return newest != null && isOutranked(line.unsigned()) && !newest.base.equals(Optional.of(line));
+    }
+
+    /** Notes what the receipts of a change say about other drafts. */
+    void learn(Collection<Receipt> receipts, boolean rival) {
+        int attempt = receipts.stream().mapToInt(Receipt::getAttempt).max().orElse(0);
+        contest = new Contest(settings.line(), Math.min(attempt, SettingsLine.MAX_ATTEMPT), rival || isContested());
+    }
+
+    private Optional<Contest> contest() {
+        return Optional.ofNullable(contest).filter(known -> known.line.equals(settings.line()));
+    }
+
+    /** Returns whether a rival draft threatens this host's line, so that it needs a new one. Any thread may ask. */
+    boolean isContested() {
+        return contest().filter(Contest::hasRival).isPresent();
+    }
+
+    /** Returns the attempt that outranks all drafts for the next line of which this host knows. Any thread may ask. */
+    int nextAttempt() {
+        Promise newest = promise;
+        int checked = newest != null && newest.draft.serial() == settings.nextSerial() ? newest.draft.attempt() : 0;
+        return Math.min(
+                SettingsLine.MAX_ATTEMPT,
+                1 + Math.max(checked, contest().map(Contest::attempt).orElse(0)));
+    }
+
+    @Override
+    public void spread(Coordinator.Parts parts, List<Advertisement> heard, Set<NodeName> arrived) {
+        alive = heard;
+        Optional<SettingsLine> line = settings.line();
+        if (line.isPresent()) {
+            // Another mesh key can change which of two lines is newer.
+            String news = settings.meshKey() + " " + line.get();
+            Set<HostEntry> receivers = ring.toTell(
+                    parts.self().name(), reachable(parts, Feature.TAKES_SETTINGS), !news.equals(toldOf), arrived);
+            toldOf = news;
+            tell(parts, receivers, () -> {});
+        } else if (asking == 0
+                && !settings.isOfThisMesh()
+                && heard.stream().anyMatch(advert -> advert.features().contains(Feature.HAS_SETTINGS))) {
+            List<HostEntry> holders = new ArrayList<>(reachable(parts, Feature.HAS_SETTINGS));
+            Collections.shuffle(holders, random);
+            asking = Math.min(ASKED, holders.size());
+            tell(parts, holders.subList(0, asking), () -> asking--);
+        }
+    }
+
+    /** Offers this host's line to each host, and takes a newer line from its receipt. */
+    private void tell(Coordinator.Parts parts, Collection<HostEntry> hosts, Runnable afterEach) {
+        if (hosts.isEmpty()) {
+            return;
+        }
+        Signed order = parts.orders().sign(order(Order.Step.SETTINGS, settings.line()));
+        for (HostEntry host : hosts) {
+            parts.orders().send(List.of(host), any -> order, Orders.UNNOTICED_OUTAGE, receipts -> {
+                takeNewer(receipts);
+                afterEach.run();
+            });
+        }
+    }
+
+    void takeNewer(Map<NodeName, Receipt> receipts) {
+        receipts.forEach((host, receipt) ->
+                SettingsLine.read(receipt.getSettings()).ifPresent(newer -> settings.offer(newer, host)));
+    }
+
+    static Order.Builder order(Order.Step step, Optional<SettingsLine> line) {
+        return Order.newBuilder()
+                .setStep(step)
+                .setSettings(line.map(SettingsLine::toString).orElse(""));
+    }
+
+    /** Returns the members whose agents are running, and advertise this feature. */
+    List<HostEntry> reachable(Coordinator.Parts parts, Feature feature) {
+        Set<Long> runs = runsWith(feature);
+        return parts.hosts().all().stream()
+                .filter(host -> host.state() == HostEntry.State.ALIVE && runs.contains(host.boot()))
+                .toList();
+    }
+
+    /** Returns the boot ids of the running agents that advertise this feature. */
+    Set<Long> runsWith(Feature feature) {
+        return alive.stream()
+                .filter(advert -> advert.features().contains(feature))
+                .map(Advertisement::boot)
+                .collect(Collectors.toSet());
+    }
+
+    /** Without grants, the removed host may have issued the present values. */
+    @Override
+    public void afterRemoval(Transcript out) {
+        settings.line()
+                .filter(line ->
+                        line.approval().equals(KnownNode.NONE) && !line.values().equals(MeshValues.NONE))
+                .ifPresent(line -> out.say("Any member could change the mesh's settings, so review them: "
+                        + Problem.printable(line.values().toString())));
+    }
+}

@@ -1,0 +1,61 @@
+package io.onlink.feature.meshsettings;
+
+import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.state.FactsFile;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What an agent tells commands about the mesh's settings.
+ *
+ * @param line the line in force on that host
+ * @param serial together with {@code attempt} and {@code key}, this begins the next line
+ */
+public record SettingsState(Optional<SettingsLine> line, Kind kind, long serial, int attempt, String key) {
+    /** Whether the line can be repeated, or be built on. */
+    public enum Kind {
+        VALID,
+        /** Another host's draft or line may still replace these values, so repeating them needs a new line. */
+        CONTESTED,
+        /** There is no line, or it is an orphan; see {@link MeshSettings}. */
+        ORPHAN
+    }
+
+    /** Reads what {@link #toString} has written, and throws an {@link IllegalArgumentException} for any other text. */
+    public static SettingsState parse(String text) {
+        Matcher parts = Pattern.compile("([A-Z]+) ([0-9]{1,19}) ([0-9]{1,9}) ([0-9a-f]{8})\n(.+)\n?")
+                .matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("this is no state of the mesh's settings");
+        }
+        return new SettingsState(
+                parts.group(5).equals(KnownNode.NONE)
+                        ? Optional.empty()
+                        : Optional.of(SettingsLine.parse(parts.group(5))),
+                Kind.valueOf(parts.group(1)),
+                Long.parseLong(parts.group(2)),
+                Integer.parseInt(parts.group(3)),
+                parts.group(4));
+    }
+
+    public MeshValues values() {
+        return line.map(SettingsLine::values).orElse(MeshValues.NONE);
+    }
+
+    /** Returns the next line with these values, without a signature. */
+    public SettingsLine draft(MeshValues values) {
+        return new SettingsLine(serial, attempt, key, values, KnownNode.NONE);
+    }
+
+    /** Returns a word that changes with the line. */
+    public String hash() {
+        return FactsFile.hash(line.toString());
+    }
+
+    @Override
+    public String toString() {
+        return kind + " " + serial + " " + attempt + " " + key + "\n"
+                + line.map(SettingsLine::toString).orElse(KnownNode.NONE);
+    }
+}

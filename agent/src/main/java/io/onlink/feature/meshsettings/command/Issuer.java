@@ -1,0 +1,158 @@
+package io.onlink.feature.meshsettings.command;
+
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.Setting;
+import io.onlink.base.error.ExitException;
+import io.onlink.command.call.Invocation;
+import io.onlink.command.call.Options;
+import io.onlink.command.client.AgentLookup;
+import io.onlink.command.client.KeyJob;
+import io.onlink.feature.meshsettings.MeshValues;
+import io.onlink.feature.meshsettings.SettingsChange;
+import io.onlink.feature.meshsettings.SettingsLine;
+import io.onlink.feature.meshsettings.SettingsPage;
+import io.onlink.feature.meshsettings.SettingsState;
+import io.onlink.feature.rotation.command.SignedJobs;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Has the agent check and issue a change of the mesh's settings, and signs it if this host has the authority's key. */
+public final class Issuer {
+    private final Invocation call;
+    private final SignedJobs jobs;
+    private final SettingsClient client;
+    private final SettingsState state;
+    private final SettingsChange.Mode mode;
+
+    /** The authority's last line, if the agent shows an earlier one or none. The agent must not undo a change so. */
+    private final Optional<SettingsLine> missed;
+
+    public Issuer(Invocation call) throws ConfigException, ExitException {
+        this.call = call;
+        this.jobs = new SignedJobs(call);
+        this.client = new SettingsClient(AgentLookup.exact(call));
+        this.state = client.state();
+        Optional<SettingsLine> last =
+                signs() ? jobs.directory.orElseThrow().lastSettings(SettingsLine::parse) : Optional.empty();
+        this.missed = last.filter(signed -> state.line()
+                .filter(line -> line.equals(signed) || line.serial() > signed.serial())
+                .isEmpty());
+        this.mode = call.has(Options.DRY_RUN)
+                ? SettingsChange.Mode.DRY
+                : call.has(Options.ANYWAY) ? SettingsChange.Mode.FORCE : SettingsChange.Mode.SAFE;
+    }
+
+    /** Returns the newest values that this host knows. */
+    public MeshValues present() {
+        return missed.map(SettingsLine::values).orElse(state.values());
+    }
+
+    public boolean signs() {
+        return jobs.signs();
+    }
+
+    /** The agent must not get the authority's signature for values that the authority has never signed. */
+    private boolean isTrusted() {
+        return missed.isEmpty()
+                && state.kind() != SettingsState.Kind.ORPHAN
+                && state.line()
+                        .filter(line ->
+                                !jobs.signs() || jobs.approve(line.statement()).equals(line.approval()))
+                        .isPresent();
+    }
+
+    /**
+     * Returns the values on which a change builds.
+     *
+     * @param replaced the settings whose whole value the command gives or removes
+     * @throws ExitException if the present values cannot be built on, and the command would drop one unnoticed
+     */
+    public MeshValues base(Collection<Setting> replaced) throws ExitException {
+        if (isTrusted()) {
+            return present();
+        }
+        List<String> left = MeshValues.SETTINGS.stream()
+                .filter(setting -> present().has(setting) && !replaced.contains(setting))
+                .map(Setting::key)
+                .toList();
+        if (!left.isEmpty()) {
+            throw new ExitException(
+                    1,
+                    (missed.isEmpty()
+                                    ? "this host's settings come from another mesh key or authority"
+                                    : "this host lacks the authority's last change")
+                            + ", so the command has to set or unset "
+                            + String.join(" and ", left)
+                            + " too\nNothing was changed. To keep the present values, check and run: "
+                            + present().command());
+        }
+        return MeshValues.NONE;
+    }
+
+    /** Returns whether the mesh has these values already, so that no new line is needed. */
+    public boolean has(MeshValues values) {
+        return values.equals(present())
+                && state.kind() != SettingsState.Kind.CONTESTED
+                && (isTrusted() || (state.line().isEmpty() && missed.isEmpty()));
+    }
+
+    /** Returns the number of the change that has these values. */
+    public long serialOf(MeshValues values) {
+        return has(values) ? state.line().map(SettingsLine::serial).orElse(0L) : state.serial();
+    }
+
+    /**
+     * Tries the values on all hosts, and issues them unless this is a dry run.
+     *
+     * @return why the job is not done although the values are issued; empty if it is done
+     * @throws ExitException if nothing was changed
+     */
+    public String issue(MeshValues values) throws ExitException {
+        SettingsLine line = state.line().orElse(null);
+        if (has(values)) {
+            call.out()
+                    .println("the mesh already has these settings"
+                            + (line == null ? "" : ", since change " + line.serial()));
+            return line == null || mode == SettingsChange.Mode.DRY
+                    ? ""
+                    : attempt(SettingsPage.issue(line, mode), call.out()::println);
+        } else if (state.serial() > SettingsLine.MAX_SERIAL) {
+            throw new ExitException(
+                    1, "a member has used up the numbers of changes; remove that host, or run 'onlink key rotate'");
+        }
+        List<String> summary = new ArrayList<>();
+        SettingsLine draft = state.draft(values);
+        String error = check(draft, summary);
+        if (error.contains(SettingsChange.RIVAL)) {
+            draft = new SettingsLine(draft.serial(), client.state().attempt(), draft.key(), values, draft.approval());
+            error = check(draft, summary);
+        }
+        if (error.isEmpty() && mode != SettingsChange.Mode.DRY) {
+            SettingsLine signed = draft.signed(jobs.approve(draft.statement()));
+            error = attempt(SettingsPage.issue(signed, mode), summary::add);
+            if (signs() && !summary.isEmpty()) {
+                jobs.directory.orElseThrow().keepSettings(signed.toString());
+            }
+        }
+        if (summary.isEmpty()) {
+            throw new ExitException(1, error.replace("\n", "\nonlink: ").replace("onlink: Nothing", "Nothing"));
+        }
+        call.out()
+                .println((mode == SettingsChange.Mode.DRY ? "the change would be: " : "change " + draft.serial() + ": ")
+                        + present().changesTo(values));
+        summary.forEach(call.out()::println);
+        return error;
+    }
+
+    private String check(SettingsLine draft, List<String> output) throws ExitException {
+        return attempt(
+                SettingsPage.check(state, draft.signed(jobs.approve(draft.draftStatement())), mode), output::add);
+    }
+
+    private String attempt(String job, Consumer<String> output) throws ExitException {
+        return new KeyJob(job, "").run(client.agent(), output).error();
+    }
+}

@@ -1,0 +1,41 @@
+package io.onlink.feature.meshsettings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.Setting;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fixes format 1 of the state file {@code settings}, which every later release has to read. */
+class SettingsFileTest {
+    private static final String LINE =
+            "settings 7 2 4810b00d access=enforce allow=web-*:tcp/5432@db-*,*:icmp encrypt=require -";
+
+    @Test
+    void formatOneIsReadWhole(@TempDir Path directory) throws IOException {
+        byte[] text = ("onlink settings 1\n" + LINE + "\n4810b00d 0195eade\n").getBytes(StandardCharsets.US_ASCII);
+        Files.write(
+                directory.resolve("settings"),
+                ByteBuffer.allocate(text.length + 4)
+                        .put(text)
+                        .putInt(0x822c2fc7)
+                        .array());
+
+        List<String> file = ListFile.settings(StateDirectory.of(directory)).last();
+        SettingsLine line = MeshSettings.lineIn(file).orElseThrow();
+
+        assertThat(file).endsWith("4810b00d 0195eade");
+        assertThat(line).hasToString(LINE);
+        assertThat(line.serial()).isEqualTo(7);
+        assertThat(line.values().readable()).isEqualTo(line.values());
+        assertThat(line.values().get(Setting.ALLOW)).containsExactly("web-*:tcp/5432@db-*", "*:icmp");
+    }
+}

@@ -1,0 +1,378 @@
+package io.onlink.feature.rotation.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.crypto.MeshKey;
+import io.onlink.core.mesh.Feature;
+import io.onlink.feature.grants.Authority;
+import io.onlink.feature.grants.AuthorityKey;
+import io.onlink.feature.meshsettings.MeshValues;
+import io.onlink.feature.meshsettings.ModelSettings;
+import io.onlink.feature.meshsettings.SettingsChange.Mode;
+import io.onlink.feature.meshsettings.SettingsLine;
+import io.onlink.feature.meshsettings.SettingsState;
+import io.onlink.feature.rotation.protocol.SettingsMesh.Command;
+import io.onlink.proto.v1.Order;
+import io.onlink.proto.v1.Receipt;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@code onlink set --all} among hosts with the real protocol, on a virtual clock. */
+class MeshSettingsTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final String WEB = "web-*:tcp/80";
+    private static final MeshValues REQUIRE = MeshValues.NONE.with(Setting.ENCRYPT, List.of("require"));
+
+    private SettingsMesh hosts = new SettingsMesh(1, 5, Optional.empty(), true);
+
+    private Command allow(int host, String rule) {
+        return hosts.ended(hosts.allow(hosts.host(host), rule, Mode.SAFE));
+    }
+
+    private Config config(int host) {
+        return hosts.of(hosts.host(host)).config();
+    }
+
+    private void restart(int host, String flags) {
+        hosts.flags.put(hosts.host(host), flags);
+        hosts.host(host).start();
+        hosts.mesh.run(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void meshWithoutSettingsSendsNothingAndOneWithThemFallsSilent() {
+        hosts.mesh.join(hosts.mesh.firstKey);
+        hosts.mesh.run(MINUTE);
+        assertThat(hosts.mesh.wire).isEmpty();
+
+        assertThat(allow(0, WEB).output).isEqualTo("6 of 6 hosts follow it\n");
+        hosts.mesh.run(Duration.ofSeconds(5));
+        hosts.mesh.wire.clear();
+        hosts.mesh.run(MINUTE.multipliedBy(10));
+        assertThat(hosts.mesh.wire).isEmpty();
+    }
+
+    @Test
+    void hostThatWasOffOrIsNewFollowsAlthoughTheAuthorHasGone() {
+        hosts.host(4).running = false;
+        hosts.mesh.run(MINUTE);
+        Command command = allow(0, WEB);
+        assertThat(command.status).isZero();
+        assertThat(command.output).contains("4 of 5 hosts follow it", "e: is silent");
+        hosts.host(0).running = false;
+
+        hosts.host(4).start();
+        ModelSettings newcomer = hosts.of(hosts.mesh.join(hosts.mesh.firstKey));
+        assertThat(newcomer.waitsIfAMemberHasSettings()).isTrue();
+        hosts.mesh.run(Duration.ofSeconds(5));
+
+        assertThat(hosts.lines()).hasSize(1);
+        assertThat(newcomer.waitsIfAMemberHasSettings()).isFalse();
+        hosts.host(4).side = 1;
+        restart(4, "");
+        assertThat(config(4).text(Setting.ALLOW)).isEqualTo(WEB);
+        assertThat(config(4).isSet(Setting.ALLOW)).isFalse();
+    }
+
+    @Test
+    void hostKeepsWhatItNames() {
+        restart(1, "--access=enforce");
+        restart(2, "--encrypt=prefer");
+        assertThat(allow(0, WEB).output).isEqualTo("4 of 5 hosts follow it\n  b: keeps its own access and allow\n");
+        hosts.ended(hosts.set(hosts.host(0), REQUIRE.with(Setting.ACCESS, List.of("off")), Mode.SAFE));
+
+        assertThat(config(1).access()).isEqualTo(Config.AccessMode.ENFORCE);
+        assertThat(config(1).allow()).isEmpty();
+        assertThat(config(1).encrypt()).isEqualTo(Config.Encrypt.REQUIRE);
+        assertThat(config(2).encrypt()).isEqualTo(Config.Encrypt.PREFER);
+        assertThat(hosts.of(hosts.host(2)).status()).contains("names encrypt itself", "onlink unset encrypt");
+    }
+
+    @Test
+    void valuesThatThisReleaseCannotReadOpenNothingAndArePassedOn() {
+        MeshValues later =
+                new MeshValues(Map.of("access", "strict", "allow", "sctp!," + WEB, "encrypt", "off", "new", "1"));
+        hosts.ended(hosts.set(hosts.host(0), later, Mode.SAFE));
+
+        assertThat(config(1).access()).isEqualTo(Config.AccessMode.ENFORCE);
+        assertThat(config(1).text(Setting.ALLOW)).isEqualTo(WEB);
+        assertThat(config(1).encrypt()).isEqualTo(Config.Encrypt.AUTO);
+        assertThat(hosts.of(hosts.host(1)).line().orElseThrow().values()).isEqualTo(later);
+        assertThat(hosts.of(hosts.host(1)).status()).contains("cannot read all");
+    }
+
+    @Test
+    void oneRiskRefusesTheChangeEverywhereAndADryRunChangesNothing() {
+        assertThat(hosts.ended(hosts.allow(hosts.host(0), WEB, Mode.DRY)).output)
+                .contains("5 of 5 hosts would follow");
+        hosts.of(hosts.host(3)).risks = List.of("it would cut a connection");
+        Command refused = allow(0, "z:all");
+        assertThat(refused.status).isOne();
+        assertThat(refused.output).contains("d: it would cut a connection", "Nothing was changed on any host");
+        assertThat(hosts.lines()).containsExactly(Optional.empty());
+
+        assertThat(hosts.ended(hosts.allow(hosts.host(1), WEB, Mode.FORCE)).status)
+                .isZero();
+        assertThat(hosts.of(hosts.host(3)).line().orElseThrow().serial()).isOne();
+    }
+
+    @Test
+    void requireWaitsForAllPairsAndEndsItsTrialAfterARefusal() {
+        ModelSettings slow = hosts.of(hosts.host(2));
+        slow.checksUntilEncrypted = 1000;
+        assertThat(hosts.ended(hosts.set(hosts.host(0), REQUIRE, Mode.SAFE)).output)
+                .contains("c: encrypt=require would cut off");
+        hosts.mesh.run(Duration.ofSeconds(2));
+        assertThat(hosts.mesh.hosts).noneMatch(host -> hosts.of(host).isTrying);
+
+        slow.checksUntilEncrypted = 20;
+        assertThat(hosts.ended(hosts.set(hosts.host(0), REQUIRE, Mode.SAFE)).status)
+                .isZero();
+        assertThat(slow.checksUntilEncrypted).isNegative();
+    }
+
+    @Test
+    void hostWithSharedRulesOrAnOldAgentFailsTheCommand() {
+        restart(1, "--shared-rules=true");
+        hosts.mesh.passengers = host -> new NoPassenger();
+        restart(2, "");
+
+        Command command = allow(0, WEB);
+
+        assertThat(command.status).isOne();
+        assertThat(command.output).contains("3 of 5", "b: has shared-rules: true", "c: its agent is too old");
+    }
+
+    @Test
+    void minorityNeedsForceAndItsChangeCanLose() {
+        hosts.host(0).side = 1;
+        hosts.mesh.run(MINUTE);
+        assertThat(allow(0, "a:all").output).contains("only 1 of 5 permanent hosts answer");
+        assertThat(hosts.ended(hosts.allow(hosts.host(0), "a:all", Mode.FORCE)).status)
+                .isZero();
+        allow(1, WEB);
+        allow(1, "b:all");
+        hosts.host(0).side = 0;
+        hosts.mesh.run(Duration.ofSeconds(10));
+
+        assertThat(config(0).text(Setting.ALLOW)).isEqualTo(WEB + ",b:all");
+    }
+
+    @Test
+    void meshOfEphemeralHostsNeedsAMajorityToo() {
+        for (int host = 0; host < 5; host++) {
+            restart(host, "--ephemeral=true");
+            hosts.host(host).claim =
+                    hosts.host(host).claim.featuring(Set.of(Feature.TAKES_SETTINGS, Feature.EPHEMERAL));
+        }
+        hosts.mesh.hosts.forEach(ModelHost::look);
+        hosts.mesh.hosts.forEach(ModelHost::spread);
+        hosts.host(0).side = 1;
+
+        assertThat(allow(0, "a:all").output).contains("only 1 of 5 hosts answer");
+    }
+
+    @Test
+    void lineThatWouldGrowWhenItIsPassedOnIsRefused() {
+        String longest = "x".repeat(32768);
+
+        assertThat(SettingsLine.read("settings 1 1 4810b00d " + longest + " -")).isEmpty();
+        assertThat(SettingsLine.read("settings 1 1 4810b00d " + longest.substring(1) + "= -"))
+                .isPresent();
+    }
+
+    /** The two authors do not reach each other, but each of them reaches a majority. */
+    @Test
+    void twoChangesAtOnceNeverBothSucceedUnlessBothStay() {
+        int succeeded = 0;
+        for (int seed = 0; seed < 20; seed++) {
+            hosts = new SettingsMesh(seed, 3, Optional.empty(), true);
+            hosts.mesh.drops =
+                    frame -> !frame.from().equals(hosts.host(2)) && !frame.to().equals(hosts.host(2));
+
+            Command first = hosts.allow(hosts.host(0), "a:all", Mode.SAFE);
+            hosts.mesh.run(Duration.ofMillis(hosts.mesh.random.nextInt(12_000)));
+            Command second = hosts.allow(hosts.host(1), "b:all", Mode.SAFE);
+            hosts.mesh.run(MINUTE);
+            for (Command command : List.of(first, second)) {
+                // The silent rival alone makes the command fail, so only the warning counts here.
+                if (command.output.contains("follow it") && !command.output.contains("may replace")) {
+                    succeeded++;
+                    assertThat(config(2).text(Setting.ALLOW))
+                            .as("seed %d", seed)
+                            .contains(command.equals(first) ? "a:all" : "b:all");
+                }
+            }
+        }
+        assertThat(succeeded).isPositive();
+    }
+
+    @Test
+    void removalEndsTheBlockadeByTheLargestSerial() {
+        allow(0, WEB);
+        SettingsState state = hosts.of(hosts.host(4)).state();
+        hosts.ended(hosts.issue(
+                hosts.host(4),
+                state,
+                new SettingsLine(SettingsLine.MAX_SERIAL, 1, state.key(), state.values(), "-"),
+                Mode.FORCE));
+        assertThat(hosts.of(hosts.host(0)).state().serial()).isGreaterThan(SettingsLine.MAX_SERIAL);
+
+        hosts.host(0).remove(hosts.host(4), Coordinator.Then.ROTATE);
+        hosts.mesh.run(MINUTE);
+        hosts.host(4).running = false;
+
+        assertThat(hosts.host(0).jobs)
+                .anyMatch(job -> job.from(0).lines().toString().contains("review them: access=enforce allow=" + WEB));
+        assertThat(allow(1, "b:all").status).isZero();
+        assertThat(config(3).text(Setting.ALLOW)).isEqualTo(WEB + ",b:all");
+    }
+
+    @Test
+    void lineOfAnotherMeshStaysInForceButDoesNotSpread() {
+        allow(0, WEB);
+        Keyring other = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(hosts.mesh.random))));
+        ModelHost stranger = hosts.mesh.join(other);
+        hosts.host(4).file = other;
+        restart(4, "");
+        hosts.mesh.run(MINUTE);
+
+        assertThat(config(4).text(Setting.ALLOW)).isEqualTo(WEB);
+        assertThat(hosts.of(hosts.host(4)).status()).contains("another key", "onlink set --all access=enforce");
+        assertThat(hosts.of(stranger).line()).isEmpty();
+        hosts.ended(hosts.set(stranger, REQUIRE, Mode.SAFE));
+        assertThat(config(4).access()).isEqualTo(Config.AccessMode.OFF);
+    }
+
+    @Test
+    void withGrantsOnlyTheNewestSignedLineCounts() {
+        AuthorityKey.Files files = AuthorityKey.generate();
+        AuthorityKey key = AuthorityKey.parse(files.privatePem());
+        hosts = new SettingsMesh(1, 3, Optional.of(Authority.parse(files.publicPem())), true);
+        hosts.host(0).approve = key::approve;
+        allow(0, WEB);
+        SettingsLine older = hosts.of(hosts.host(0)).line().orElseThrow();
+        assertThat(allow(0, "b:all").status).isZero();
+        Set<Optional<SettingsLine>> newest = hosts.lines();
+
+        assertThat(allow(1, "x:all").output).contains("has an authority");
+        SettingsLine draft = hosts.of(hosts.host(1)).state().draft(REQUIRE);
+        for (SettingsLine line : List.of(
+                older, draft, draft.signed(key.approve(draft.draftStatement())), draft.signed(older.approval()))) {
+            Order.Builder offer =
+                    Order.newBuilder().setStep(Order.Step.SETTINGS).setSettings(line.toString());
+            Order.Builder check = Order.newBuilder()
+                    .setStep(Order.Step.CHECK_SETTINGS)
+                    .setSettings(newest.iterator().next().orElseThrow().toString())
+                    .setDraft(draft.toString());
+            for (Order.Builder order : List.of(offer, check)) {
+                Receipt.Builder receipt = Receipt.newBuilder();
+                hosts.of(hosts.host(2)).orders.handle(order.build(), hosts.host(1).name, receipt);
+                assertThat(receipt.getRefusal()).isNotEmpty();
+            }
+        }
+        assertThat(hosts.lines()).isEqualTo(newest);
+        assertThat(hosts.of(hosts.host(2)).isTrying).isFalse();
+    }
+
+    @Test
+    void newAuthorityOpensNoHost() {
+        Keyring keys = hosts.mesh.firstKey;
+        AuthorityKey.Files old = AuthorityKey.generate();
+        MeshValues values =
+                MeshValues.NONE.with(Setting.ACCESS, List.of("enforce")).with(Setting.SERVICE_HOSTS, List.of("db@*"));
+        SettingsLine line = new SettingsLine(7, 1, keys.fingerprints().get(0), values, "-");
+        List<String> file = List.of(
+                line.signed(AuthorityKey.parse(old.privatePem()).approve(line.statement()))
+                        .toString(),
+                line.key());
+        Config own = config(0);
+
+        ModelSettings before =
+                new ModelSettings(own, file, keys, Optional.of(Authority.parse(old.publicPem())), () -> {});
+        ModelSettings after = new ModelSettings(
+                own,
+                file,
+                keys,
+                Optional.of(Authority.parse(AuthorityKey.generate().publicPem())),
+                () -> {});
+
+        assertThat(before.config().serviceHosts()).hasSize(1);
+        assertThat(after.config().serviceHosts()).isEmpty();
+        assertThat(after.config().access()).isEqualTo(Config.AccessMode.ENFORCE);
+        assertThat(after.line()).isEmpty();
+        assertThat(after.pass()).contains(Feature.HAS_SETTINGS);
+        assertThat(after.state().serial()).isEqualTo(8);
+        assertThat(after.status()).contains("its authority has not signed");
+    }
+
+    @Test
+    void noChangeWithTheStatusZeroIsLostAmongPartitionsRestartsAndRotations() {
+        int succeeded = 0;
+        for (int seed = 0; seed < Integer.getInteger("settings.seeds", 12); seed++) {
+            hosts = new SettingsMesh(seed, 5, Optional.empty(), true);
+            ModelMesh mesh = hosts.mesh;
+            mesh.loss = seed % 3 * 0.1;
+            Map<String, Command> commands = new HashMap<>();
+            for (int step = 0; step < 30; step++) {
+                ModelHost host = hosts.host(mesh.random.nextInt(5));
+                switch (mesh.random.nextInt(10)) {
+                    case 0, 1 -> host.side = mesh.random.nextInt(2);
+                    case 2 -> mesh.hosts.forEach(one -> one.side = 0);
+                    case 3 -> host.start();
+                    case 4 -> host.rotate(false);
+                    default -> commands.put("h" + step + ":all", hosts.allow(host, "h" + step + ":all", Mode.SAFE));
+                }
+                mesh.run(Duration.ofMillis(mesh.random.nextInt(mesh.random.nextBoolean() ? 300 : 15_000)));
+            }
+            mesh.loss = 0;
+            mesh.hosts.forEach(one -> one.side = 0);
+            mesh.run(MINUTE.multipliedBy(2));
+
+            assertThat(hosts.lines()).as("seed %d", seed).hasSize(1);
+            commands.values().removeIf(command -> command.status != 0);
+            succeeded += commands.size();
+            assertThat(config(0).allow().stream().map(Object::toString).toList())
+                    .as("seed %d", seed)
+                    .containsAll(commands.keySet());
+        }
+        assertThat(succeeded).isGreaterThan(12);
+    }
+
+    @Test
+    @Tag("slow")
+    void changeReachesAThousandHostsWithinTwoSecondsAndAfterAPartitionWithinThirty() {
+        hosts = new SettingsMesh(1, 1000, Optional.empty(), false);
+        hosts.allow(hosts.host(0), WEB, Mode.SAFE);
+        runUntil(() -> hosts.of(hosts.host(0)).line().isPresent(), MINUTE);
+        runUntil(() -> hosts.lines().size() == 1, Duration.ofSeconds(2));
+
+        hosts.mesh.hosts.forEach(host -> host.side = hosts.mesh.random.nextInt(5) / 3);
+        hosts.host(0).side = 0;
+        hosts.mesh.hosts.forEach(ModelHost::look);
+        hosts.mesh.run(Duration.ofSeconds(5));
+        assertThat(allow(0, "b:all").status).isZero();
+        assertThat(hosts.lines()).hasSize(2);
+        hosts.mesh.hosts.forEach(host -> host.side = 0);
+        hosts.mesh.hosts.forEach(ModelHost::look);
+        runUntil(() -> hosts.lines().size() == 1, Duration.ofSeconds(30));
+    }
+
+    private void runUntil(BooleanSupplier done, Duration limit) {
+        long began = hosts.mesh.now();
+        while (!done.getAsBoolean()) {
+            assertThat(Duration.ofNanos(hosts.mesh.now() - began)).isLessThan(limit);
+            hosts.mesh.run(Duration.ofMillis(20));
+        }
+    }
+}
