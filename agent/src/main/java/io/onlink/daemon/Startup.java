@@ -160,8 +160,8 @@ public record Startup(
             // An agent of 0.8.0 turns the offload off whenever it has keys.
             esp.limitsOffload(esp.hasLeftovers());
         }
-        UnreachablePrefixes unreachable = core.add(
-                new UnreachablePrefixes(config, links, memory.facts(), register, () -> NameServers.of(Path.of("/"))));
+        UnreachablePrefixes unreachable = core.add(new UnreachablePrefixes(
+                core.settings::get, links, memory.facts(), register, () -> NameServers.of(Path.of("/"))));
         PublicAddress publicAddress = publicAddress(config, nodeIp, nodeKey.key(), grants, memory, core, foundAddress);
         OwnEncryption encryption =
                 new OwnEncryption(core.settings, esp, memory.facts(), publicAddress.site(), System::nanoTime);

@@ -63,6 +63,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private static final Logger LOG = LoggerFactory.getLogger(UnreachablePrefixes.class);
 
     private final Config config;
+    private final Supplier<Config.Encrypt> encrypt;
     private final TunnelSettings links;
     private final Supplier<List<Ip>> nameServers;
     private final ListFile<Prefix> file;
@@ -86,6 +87,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     /** Whether the settings or a pair have required encryption during this run, or {@code auto} has a public pair. */
     private boolean required;
 
+    private Config.@Nullable Encrypt followed;
+
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
 
@@ -93,23 +96,35 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     private @Nullable KnownSubnets known;
 
     public UnreachablePrefixes(
-            Config config,
+            Supplier<Config> settings,
             TunnelSettings links,
             FactsFile facts,
             HostRegister register,
             Supplier<List<Ip>> nameServers) {
-        this.config = config;
+        this.config = settings.get();
+        this.encrypt = () -> settings.get().encrypt();
         this.links = links;
-        this.required = config.encrypt() == Config.Encrypt.REQUIRE;
+
         this.nameServers = nameServers;
         this.file = ListFile.subnets(facts.directory());
         this.facts = facts;
         this.register = register;
+        followSetting();
+    }
+
+    /** The setting {@code encrypt} can change while the agent runs. */
+    private void followSetting() {
+        Config.Encrypt now = encrypt.get();
+        if (now == followed) {
+            return;
+        }
+        followed = now;
+        required |= now == Config.Encrypt.REQUIRE;
         // The peers may have been off since this host came from 0.8.0, or from another value of the setting.
         boolean knowsPublicHost = register.members().stream()
                 .anyMatch(host ->
                         links.nodeIp().crossesInternet() || host.node().nodeIp().crossesInternet());
-        if (config.encrypt() == Config.Encrypt.AUTO
+        if (now == Config.Encrypt.AUTO
                 && (knowsPublicHost || !facts.get(Fact.HAD_PUBLIC_PAIR).isEmpty())) {
             notePublicPair();
         }
@@ -165,7 +180,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     @Override
     public Set<Prefix> desired(Dump dump, PeerView view) {
         List<Peer> peers = view.peers();
-        boolean auto = config.encrypt() == Config.Encrypt.AUTO;
+        followSetting();
+        boolean auto = followed == Config.Encrypt.AUTO;
         if (peers.stream().anyMatch(peer -> peer.isPublic() && (auto || peer.requiresEncryption()))) {
             notePublicPair();
         }
@@ -227,6 +243,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     @Override
     public boolean outlastLeave() {
+        followSetting();
         return required;
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
+import io.onlink.base.config.Origin;
+import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -54,15 +56,17 @@ class UnreachablePrefixesTest {
     Path state;
 
     private HostRegister register;
+    private Config settings;
 
     private UnreachablePrefixes prefixes(String flags) throws Exception {
         String all = "--config=/dev/null --node-name=a --tunnel=tunl1 --subnet=10.42.1.0/24 --state-dir=" + state + " "
                 + flags;
         Config config = FreshHost.reader().read(List.of(all.split(" ", -1)), Map.of());
+        settings = config;
         TunnelSettings own = new TunnelSettings("tunl0", config.subnets(), NODE_IP, 0, "", true);
         register = Registers.in(state, InstantSource.system());
         UnreachablePrefixes prefixes = new UnreachablePrefixes(
-                config,
+                () -> settings,
                 own,
                 new FactsFile(StateDirectory.of(config.stateDir())),
                 register,
@@ -160,6 +164,22 @@ class UnreachablePrefixesTest {
             leave(overlay);
             Files.delete(state.resolve("nodes"));
             leave(overlay);
+            assertThat(routes()).contains(TO_B);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, 198.51.100.2", "require, 172.16.165.244"})
+    void leaveFollowsAChangeOfEncryptWithoutARestart(String encrypt, String peer) throws Exception {
+        Namespace.inside(() -> {
+            agent("--encrypt=off", "b " + peer + " 10.42.2.0/24");
+            try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                    UnreachablePrefixes prefixes = prefixes("--encrypt=off")) {
+                prefixes.install(kernel);
+                settings = settings.with(Map.of(Setting.ENCRYPT, encrypt), Origin.mesh("a later change"));
+                assertThat(reconciler(kernel).with(prefixes).withdraw()).isEmpty();
+                prefixes.leave(true);
+            }
             assertThat(routes()).contains(TO_B);
         });
     }
