@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the connections that a change of the access rules would cut, so that {@code onlink set} can refuse it. The evidence is in
- * the kernel: open connections, and the packets that the mode count has noted.
+ * Finds the connections that a change of the access rules would cut, so that {@code onlink set} can refuse it.
+ * The evidence is in the kernel: open connections, and the packets that the mode count has noted.
  */
 public record LockOut(Config before, Config after, List<Prefix> subnets, Senders senders) {
     /** The reasons on this host. Each one needs the decision of a person. */
@@ -26,8 +26,8 @@ public record LockOut(Config before, Config after, List<Prefix> subnets, Senders
         }
         try {
             if (before.access() == Config.AccessMode.COUNT && !AccessTable.exists()) {
-                return List.of(
-                        "the access rules have counted nothing, because the kernel does not have them; start the agent first");
+                return List.of("the access rules have counted nothing, because the kernel does not have them;"
+                        + " start the agent first");
             }
             return risks(DenialLog.read(), OpenConnections.read());
         } catch (KernelException | IOException e) {
@@ -60,8 +60,8 @@ public record LockOut(Config before, Config after, List<Prefix> subnets, Senders
             shown.add("further missing rules: " + (risks.size() - shown.size()));
         }
         if (counted && !after.allow().containsAll(before.allow())) {
-            shown.add(
-                    "count has not shown who needs the rules that this change removes; change allow first, and access later");
+            shown.add("count has not shown who needs the rules that this change removes;"
+                    + " change allow first, and access later");
         }
         if (counted && log.full()) {
             shown.add("the list of denials is full, so it may lack connections; its entries expire after ten minutes");

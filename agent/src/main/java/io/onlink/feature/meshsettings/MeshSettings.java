@@ -130,13 +130,9 @@ public final class MeshSettings implements Subsystem, Gate {
         return keys.get(0);
     }
 
-    /** Returns the serial of the next change. */
+    /** Returns the serial of the next change. An orphan counts, because a host that was off may bring it back. */
     synchronized long nextSerial() {
-        return 1
-                + inForce()
-                        .filter(any -> isOfThisMesh())
-                        .map(line -> line.rank(meshKey()))
-                        .orElse(0L);
+        return 1 + inForce().map(line -> line.rank(meshKey())).orElse(0L);
     }
 
     /** Takes the line if it is valid, and newer than this host's. */

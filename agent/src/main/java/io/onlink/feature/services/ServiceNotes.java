@@ -2,6 +2,7 @@ package io.onlink.feature.services;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ServiceRule;
+import io.onlink.base.config.Setting;
 import io.onlink.core.mesh.Instance;
 import io.onlink.core.mesh.Instance.Role;
 import io.onlink.core.status.Code;
@@ -81,9 +82,13 @@ final class ServiceNotes {
     private void onRefusedOffers() {
         List<String> refused = offers(one -> one.state() == State.REFUSED);
         if (!refused.isEmpty()) {
+            boolean follows = config.isFromMesh(Setting.SERVICE_HOSTS);
             notes.add(Code.SERVICE
                     .note("the hosts of these services may not offer them: " + Problem.some(refused))
-                    .run("if the first one is yours, run on all hosts", "onlink set service-hosts+=" + refused.get(0)));
+                    .run(
+                            "if the first one is yours, run on " + (follows ? "the authority's host" : "all hosts"),
+                            (follows ? "onlink set --all service-hosts+=" : "onlink set service-hosts+=")
+                                    + refused.get(0)));
         }
         note(
                 "these services have the name of a host, so DNS leaves them out",

@@ -113,6 +113,11 @@ public final class Issuer {
     public String issue(MeshValues values) throws ExitException {
         SettingsLine line = state.line().orElse(null);
         if (has(values)) {
+            // Without a line, only the other hosts can tell whether this host has missed the first change.
+            String error = line == null ? check(state.draft(values), new ArrayList<>()) : "";
+            if (!error.isEmpty()) {
+                throw refusal(error);
+            }
             call.out()
                     .println("the mesh already has these settings"
                             + (line == null ? "" : ", since change " + line.serial()));
@@ -138,13 +143,17 @@ public final class Issuer {
             }
         }
         if (summary.isEmpty()) {
-            throw new ExitException(1, error.replace("\n", "\nonlink: ").replace("onlink: Nothing", "Nothing"));
+            throw refusal(error);
         }
         call.out()
                 .println((mode == SettingsChange.Mode.DRY ? "the change would be: " : "change " + draft.serial() + ": ")
                         + present().changesTo(values));
         summary.forEach(call.out()::println);
         return error;
+    }
+
+    private static ExitException refusal(String error) {
+        return new ExitException(1, error.replace("\n", "\nonlink: ").replace("onlink: Nothing", "Nothing"));
     }
 
     private String check(SettingsLine draft, List<String> output) throws ExitException {
