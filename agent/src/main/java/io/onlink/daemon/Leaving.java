@@ -36,6 +36,8 @@ final class Leaving {
                 && !config.kubernetes();
         startup.memory().leave(startup.keys().keyring());
         mesh.peerCache().keep(List.of());
+        // A change of encrypt that no pass has seen yet needs the register.
+        boolean unused = startup.unreachable().outlastLeave();
         startup.register().clear();
         startup.state().surrender();
         mesh.membership().leave();

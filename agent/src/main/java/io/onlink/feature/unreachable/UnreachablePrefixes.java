@@ -91,6 +91,7 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
 
     private Supplier<Set<Ipv4>> resolvedSeeds = Set::of;
     private List<Prefix> ownSubnets = List.of();
+    private List<Prefix> peerSubnets = List.of();
 
     /** This field remembers the subnets of present and former peers. It is null until {@link #desired} first runs. */
     private @Nullable KnownSubnets known;
@@ -201,6 +202,8 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
         Set<Prefix> networks = new HashSet<>(ownSubnets);
         networks.addAll(networks(config, dump));
         List<Prefix> subnets = new ArrayList<>(known.update(view, networks, underlay.navigableKeySet()));
+
+        peerSubnets = List.copyOf(subnets);
 
         Set<Prefix> overlay = overlay(underlay);
         if (!required) {
@@ -370,6 +373,9 @@ public final class UnreachablePrefixes implements UnreachableRoutes, Subsystem {
     public void leave(boolean clean) {
         if (!required) {
             file.keep(List.of());
+        } else if (known != null) {
+            // No pass may have stored them since encryption became required.
+            file.keepNow(peerSubnets);
         }
     }
 
