@@ -117,9 +117,7 @@ record Comparison(
         });
         // The alert needs to know which host is behind, so this value is the number of the change.
         String change = reported.getOrDefault(Report.MESH_SETTINGS, "").replaceAll("[^0-9]", "");
-        if (reported.containsKey(Report.MESH_SETTINGS)) {
-            hashes.put(Report.MESH_SETTINGS, change.isEmpty() ? 0 : Long.parseLong(change));
-        }
+        hashes.compute(Report.MESH_SETTINGS, (key, hash) -> change.isEmpty() ? null : Long.valueOf(change));
         return hashes;
     }
 
