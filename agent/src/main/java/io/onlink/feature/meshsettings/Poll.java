@@ -41,6 +41,8 @@ final class Poll {
     private final Coordinator.Parts parts;
     private final SettingsOrders orders;
     private final Duration pause;
+    private final List<HostEntry> voters;
+    private final boolean hasPermanentHosts;
     private final List<HostEntry> asked = new ArrayList<>();
     private final Map<NodeName, Receipt> receipts = new TreeMap<>();
 
@@ -51,6 +53,19 @@ final class Poll {
         this.pause = pause;
         asked.add(parts.self().host());
         asked.addAll(orders.reachable(parts, Feature.TAKES_SETTINGS));
+
+        // The voters are fixed now, because an ephemeral host that does not answer is soon forgotten.
+        Set<Long> ephemeral = orders.runsWith(Feature.EPHEMERAL);
+        Set<NodeName> old = tooOld();
+        List<HostEntry> all =
+                members().stream().filter(host -> !old.contains(host.name())).toList();
+        List<HostEntry> permanent = all.stream()
+                .filter(host -> !ephemeral.contains(host.boot()))
+                .filter(host -> !(host.equals(parts.self().host())
+                        && orders.settings.present().ephemeral()))
+                .toList();
+        hasPermanentHosts = !permanent.isEmpty();
+        voters = hasPermanentHosts ? permanent : all;
     }
 
     /** Calls {@code done} when no host is pending any more, or when the time is over. */
@@ -106,23 +121,13 @@ final class Poll {
 
     /** Says so if at most half of the lasting hosts have accepted the order. Agents of 0.8.0 do not count. */
     Optional<String> minority() {
-        Set<Long> ephemeral = orders.runsWith(Feature.EPHEMERAL);
-        Set<NodeName> old = tooOld();
-        List<HostEntry> all =
-                members().stream().filter(host -> !old.contains(host.name())).toList();
-        List<HostEntry> permanent = all.stream()
-                .filter(host -> !ephemeral.contains(host.boot()))
-                .filter(host -> !(host.equals(parts.self().host())
-                        && orders.settings.present().ephemeral()))
-                .toList();
-        List<HostEntry> lasting = permanent.isEmpty() ? all : permanent;
-        long accepted = lasting.stream()
+        long accepted = voters.stream()
                 .filter(host ->
                         receipt(host).filter(one -> one.getRefusal().isEmpty()).isPresent())
                 .count();
-        return Optional.of("only " + accepted + " of " + lasting.size() + (permanent.isEmpty() ? "" : " permanent")
+        return Optional.of("only " + accepted + " of " + voters.size() + (hasPermanentHosts ? " permanent" : "")
                         + " hosts answer")
-                .filter(any -> 2 * accepted <= lasting.size());
+                .filter(any -> 2 * accepted <= voters.size());
     }
 
     /** A host without a subnet is left out, because it gets the settings before its first peer. */
