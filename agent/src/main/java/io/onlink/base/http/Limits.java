@@ -7,7 +7,7 @@ final class Limits {
     /** Length of a request line in bytes; a longer one is answered with 414. */
     static final int REQUEST_LINE = 2 * 1024;
 
-    /** The same on the control socket, where the path of a POST can have a line of the mesh's settings. */
+    /** The control socket allows a longer request line, because a path there can have the mesh's settings. */
     static final int COMMAND_LINE = 128 * 1024;
 
     /** Length of all headers in bytes; longer ones are answered with 431. */

@@ -114,7 +114,7 @@ public final class MeshSettings implements Subsystem, Gate {
 
     /** Returns the line that this host passes on. */
     synchronized Optional<SettingsLine> line() {
-        return inForce().filter(any -> isSigned && isOfThisMesh());
+        return isSigned && isOfThisMesh() ? inForce() : Optional.empty();
     }
 
     /** Returns the line whose values are in force, which may be an orphan. */

@@ -48,7 +48,7 @@ public record MeshValues(Map<String, String> byKey) {
 
     /** Returns whether the host keeps its own value of this setting. */
     static boolean isOwn(Config host, Setting setting) {
-        // A host that enforces no rule admits nobody, so the mesh's list would open it.
+        // A host with enforce and an empty list denies all traffic, so the mesh's list would open it.
         boolean ownRules = host.isSet(Setting.ACCESS) || !host.sharedRules().isEmpty();
         return host.isSet(setting) || (ownRules && (setting == Setting.ACCESS || setting == Setting.ALLOW));
     }

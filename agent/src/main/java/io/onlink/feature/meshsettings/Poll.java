@@ -119,15 +119,17 @@ final class Poll {
                 .toList();
     }
 
-    /** Says so if at most half of the lasting hosts have accepted the order. Agents of 0.8.0 do not count. */
+    /** Says so if at most half of the voters have accepted the order. */
     Optional<String> minority() {
         long accepted = voters.stream()
                 .filter(host ->
                         receipt(host).filter(one -> one.getRefusal().isEmpty()).isPresent())
                 .count();
+        if (2 * accepted > voters.size()) {
+            return Optional.empty();
+        }
         return Optional.of("only " + accepted + " of " + voters.size() + (hasPermanentHosts ? " permanent" : "")
-                        + " hosts answer")
-                .filter(any -> 2 * accepted <= voters.size());
+                + " hosts answer");
     }
 
     /** A host without a subnet is left out, because it gets the settings before its first peer. */
@@ -205,7 +207,7 @@ final class Poll {
                 + (all.size() > MOST_LISTED ? "\n  and " + (all.size() - MOST_LISTED) + " more" : "");
     }
 
-    /** Returns why the command that has issued this line must not end with the status 0. */
+    /** Returns why the command that has issued this line must not end with exit status 0. */
     List<String> failures(Optional<SettingsLine> base, SettingsLine line) {
         List<Exemption> all = exemptions(base, line);
         List<NodeName> failed =

@@ -145,10 +145,11 @@ public final class SettingsChange {
             if (rival || !settings.line().equals(Optional.of(line))) {
                 failures.add("another change at the same time may replace this one; run the command again");
             }
-            poll.minority()
-                    .filter(any -> mode != Mode.FORCE)
-                    .ifPresent(text ->
-                            failures.add(text + ", so another change may replace this one; run the command again"));
+            if (mode != Mode.FORCE) {
+                poll.minority()
+                        .ifPresent(text ->
+                                failures.add(text + ", so another change may replace this one; run the command again"));
+            }
             if (failures.isEmpty()) {
                 out.end();
             } else {

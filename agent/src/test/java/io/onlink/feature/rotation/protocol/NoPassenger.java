@@ -7,7 +7,7 @@ import io.onlink.proto.v1.Receipt;
 import java.util.List;
 import java.util.Set;
 
-/** Stands for a mesh in which nobody uses {@code onlink set --all}. */
+/** This passenger does nothing, as in a mesh that has never used {@code onlink set --all}. */
 public final class NoPassenger implements Passenger {
     @Override
     public void handle(Order order, NodeName sender, Receipt.Builder receipt) {}
