@@ -11,6 +11,7 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.control.Statuses;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.PairMode;
@@ -180,6 +181,27 @@ class UnreachablePrefixesTest {
                 assertThat(reconciler(kernel).with(prefixes).withdraw()).isEmpty();
                 prefixes.leave(true);
             }
+            assertThat(routes()).contains(TO_B);
+        });
+    }
+
+    @Test
+    void leaveStoresThePeersSubnetsIfNoPassHasSeenTheChangeOfEncrypt() throws Exception {
+        Namespace.inside(() -> {
+            String overlay = "--overlay-cidr=10.42.0.0/16";
+            List<Advertisement> peers = Claims.of("b 198.51.100.2 10.42.2.0/24");
+            try (LinuxKernel kernel = LinuxKernel.open("tunl1");
+                    UnreachablePrefixes prefixes = prefixes(overlay + " --overlay-unreachable=true --encrypt=off")) {
+                prefixes.install(kernel);
+                Registers.hear(register, peers);
+                prefixes.desired(kernel.dump(), PeerView.of(Claims.atA(), peers));
+                settings = settings.with(Map.of(Setting.ENCRYPT, "auto"), Origin.mesh("a later change"));
+                prefixes.outlastLeave();
+                register.clear();
+                prefixes.leave(true);
+            }
+            run("ip route flush proto 114");
+            leave(overlay);
             assertThat(routes()).contains(TO_B);
         });
     }
