@@ -13,8 +13,16 @@ import java.util.List;
  * @param cluster identifies the Kubernetes cluster in which the host is a Node; 0 for none
  * @param site the node's private network and its addresses behind NAT
  * @param instances the instances of the services that the node offers
+ * @param awaited the hosts with which the node only prefers encryption in public, because they have missed its upgrade
  */
-public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site, List<Instance> instances) {
+public record Attachment(
+        List<Prefix> lans,
+        int mtu,
+        int httpPort,
+        int cluster,
+        Site site,
+        List<Instance> instances,
+        List<NodeName> awaited) {
     /** The maximum number of LANs that one node can offer to the mesh. */
     public static final int MAX_LANS = 8;
 
@@ -35,6 +43,7 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
         }
         lans = lans.stream().sorted().distinct().toList();
         instances = List.copyOf(instances);
+        awaited = List.copyOf(awaited);
     }
 
     /** Returns a copy that does not offer the {@code withdrawn} LANs to the mesh. */
@@ -45,27 +54,33 @@ public record Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, 
                 httpPort,
                 cluster,
                 site,
-                instances);
+                instances,
+                awaited);
     }
 
     /** Returns a copy that asks peers for IPv6 packets of at most {@code bytes}. */
     public Attachment takingIpv6Upto(int bytes) {
-        return new Attachment(lans, Math.min(mtu, bytes + GRE_HEADER), httpPort, cluster, site, instances);
+        return new Attachment(lans, Math.min(mtu, bytes + GRE_HEADER), httpPort, cluster, site, instances, awaited);
     }
 
     /** Returns a copy which advertises that the host is a Node of the Kubernetes cluster {@code id}. */
     public Attachment inCluster(int id) {
-        return new Attachment(lans, mtu, httpPort, id, site, instances);
+        return new Attachment(lans, mtu, httpPort, id, site, instances, awaited);
     }
 
     /** Returns a copy that offers {@code others} in place of the present service instances. */
     public Attachment offering(List<Instance> others) {
-        return new Attachment(lans, mtu, httpPort, cluster, site, others);
+        return new Attachment(lans, mtu, httpPort, cluster, site, others, awaited);
+    }
+
+    /** Returns a copy that names {@code hosts} as those that have missed this host's upgrade. */
+    public Attachment awaiting(List<NodeName> hosts) {
+        return new Attachment(lans, mtu, httpPort, cluster, site, instances, hosts);
     }
 
     /** Creates what a host advertises about its links and ports, if it offers no services. */
     public Attachment(List<Prefix> lans, int mtu, int httpPort, int cluster, Site site) {
-        this(lans, mtu, httpPort, cluster, site, List.of());
+        this(lans, mtu, httpPort, cluster, site, List.of(), List.of());
     }
 
     /** Creates what a host advertises about its links and ports, if it has no NAT and offers no services. */

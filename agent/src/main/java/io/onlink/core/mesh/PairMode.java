@@ -22,6 +22,15 @@ public enum PairMode {
         return wish(one, isPublic).orStricter(wish(other, isPublic));
     }
 
+    /** Returns the mode of the two hosts that have sent these advertisements. */
+    public static PairMode of(Advertisement one, Advertisement other, boolean isPublic) {
+        return wish(one, other.name(), isPublic).orStricter(wish(other, one.name(), isPublic));
+    }
+
+    private static PairMode wish(Advertisement host, NodeName peer, boolean isPublic) {
+        return isPublic && host.attachment().awaited().contains(peer) ? PREFER : wish(host.features(), isPublic);
+    }
+
     /** Returns the mode that a host with these features asks for, in a public or in a private pair. */
     public static PairMode wish(Set<Feature> host, boolean isPublic) {
         if (host.contains(Feature.ENCRYPT_REQUIRED) || (isPublic && host.contains(Feature.REQUIRES_IN_PUBLIC))) {

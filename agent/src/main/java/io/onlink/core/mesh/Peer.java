@@ -62,7 +62,7 @@ public record Peer(
                 List.of(),
                 SharedNat.between(self, advert),
                 isPublic,
-                PairMode.of(self.features(), advert.features(), isPublic));
+                PairMode.of(self, advert, isPublic));
     }
 
     /** Returns whether the pair's tunnel packets should travel in ESP. */

@@ -12,6 +12,7 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.loop.PassReport;
+import io.onlink.core.mesh.Attachment;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.PairMode;
@@ -148,7 +149,22 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
                 : config.guard() == Config.PacketGuard.OFF ? shared : ipip;
         Set<Feature> features = own.features();
         features.addAll(config.carriers().mode() == CarrierSettings.Mode.VTI ? Set.of(Feature.VTI) : Set.of());
-        return new EspSettings(links.nodeIp(), features, testPort, shared, closed);
+        return new EspSettings(
+                links.nodeIp(),
+                features,
+                testPort,
+                shared,
+                closed,
+                Set.copyOf(awaited().values()));
+    }
+
+    private Map<NodeName, Ipv4> awaited() {
+        return own.upgrade().awaited(own.config());
+    }
+
+    @Override
+    public Attachment offer(Attachment attachment) {
+        return attachment.awaiting(List.copyOf(awaited().keySet()));
     }
 
     @Override
@@ -184,7 +200,9 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     public boolean cannotCover(Route route) {
         boolean hidden = route.via().isWireGuard()
                 || (support.hasPolicies() && route.via().form() != Via.Form.GATEWAY);
-        return !hidden && PairMode.wish(own.features(), support.isPublic(route)) == PairMode.REQUIRE;
+        return !hidden
+                && PairMode.wish(own.features(), support.isPublic(route)) == PairMode.REQUIRE
+                && !awaited().containsValue(route.gateway());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.onlink.feature.encryption;
 import io.onlink.base.config.CarrierSettings;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.status.Code;
@@ -66,10 +67,11 @@ record EncryptionStatus(Config config, EspSupport support, Upgrade upgrade) {
         if (upgrade.isOpen(config)) {
             return "; since the upgrade, public pairs may use plain text until all are encrypted";
         }
-        return upgrade.awaited().isEmpty() || config.isSet(Setting.ENCRYPT)
+        List<NodeName> awaited = List.copyOf(upgrade.awaited(config).keySet());
+        return awaited.isEmpty()
                 ? ""
-                : "; the upgrade resumes if one of these hosts returns on a public path: "
-                        + Problem.some(upgrade.awaited());
+                : "; public pairs may still use plain text with hosts that have missed the upgrade: "
+                        + Problem.some(awaited);
     }
 
     private static Optional<Problem> problem(Peer peer, PairStatus pair) {

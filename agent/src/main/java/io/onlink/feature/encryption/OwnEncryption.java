@@ -80,8 +80,11 @@ public final class OwnEncryption {
         Trial running = trial;
         Config config = config();
         Set<Feature> features = wish(config, upgrade);
-        // An agent of 0.8.0 knows only this bit. With it, such a peer with "prefer" sends no plain text.
-        if (features.contains(Feature.REQUIRES_IN_PUBLIC) && hasOnlyPublicPairs()) {
+        // An agent of 0.8.0 knows only this bit. With it, such a peer with "prefer" sends no plain text. An awaited
+        // host would store the bit, and block the pair when it is upgraded.
+        if (features.contains(Feature.REQUIRES_IN_PUBLIC)
+                && hasOnlyPublicPairs()
+                && upgrade.awaited(config).isEmpty()) {
             features.add(Feature.ENCRYPT_REQUIRED);
         }
         if (running != null && running.during.equals(config) && running.endsAt - clock.getAsLong() > 0) {

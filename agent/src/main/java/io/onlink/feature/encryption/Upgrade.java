@@ -2,14 +2,18 @@ package io.onlink.feature.encryption;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.member.HostEntry;
+import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.FactsFile.Fact;
 import io.onlink.linux.model.Route;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -23,13 +27,13 @@ import org.slf4j.LoggerFactory;
  * ports cut nothing. The upgrade is open until all public pairs have been encrypted.
  *
  * <p>A host that is off must neither keep the upgrade open nor be cut off when it returns with 0.8.0. So the upgrade
- * ends without it, and opens once more for its return.
+ * ends without it, and only the pair with that host prefers encryption until it has been encrypted too.
  */
 public final class Upgrade {
     /** At most this many hosts are awaited, which keeps the state file within its limit. */
     private static final int MAX_AWAITED = 200;
 
-    /** The first value of the fact is this one or {@link #ENDED}. The names of the awaited hosts follow it. */
+    /** The first value of the fact is this one or {@link #ENDED}. The awaited hosts follow it. */
     private static final String OPEN = "prefer";
 
     private static final String ENDED = "require";
@@ -65,9 +69,21 @@ public final class Upgrade {
         return config.encrypt() == Config.Encrypt.AUTO && !config.isSet(Setting.ENCRYPT);
     }
 
-    /** Returns the names of the hosts whose return resumes the upgrade. */
-    List<String> awaited() {
-        return facts.get(Fact.PUBLIC_PAIRS).stream().skip(1).toList();
+    /**
+     * Returns the hosts whose pairs have not been encrypted yet, although the upgrade has ended. Their addresses let a
+     * restarted agent leave the routes to them unblocked before it hears them.
+     */
+    Map<NodeName, Ipv4> awaited(Config config) {
+        Map<NodeName, Ipv4> hosts = new LinkedHashMap<>();
+        if (hasDefault(config)) {
+            facts.get(Fact.PUBLIC_PAIRS, Upgrade::parseHost).forEach(hosts::putAll);
+        }
+        return hosts;
+    }
+
+    private static Map<NodeName, Ipv4> parseHost(String value) {
+        String[] words = value.split("@", 2);
+        return words.length == 2 ? Map.of(new NodeName(words[0]), Ipv4.parse(words[1])) : Map.of();
     }
 
     /** Ends the upgrade for good, also for the hosts that are off. */
@@ -78,12 +94,11 @@ public final class Upgrade {
     private void store(String state, Stream<String> awaited) {
         facts.keepAndRetry(
                 Fact.PUBLIC_PAIRS,
-                Stream.concat(Stream.of(state), awaited.sorted().limit(MAX_AWAITED))
-                        .toList());
+                Stream.concat(Stream.of(state), awaited.limit(MAX_AWAITED)).toList());
     }
 
     /**
-     * Ends the upgrade, or opens it for an awaited host that has returned. Returns whether it has done either.
+     * Ends the upgrade, or the wait for a host. Returns whether the mode of a pair may have changed.
      *
      * @param peers all hosts to which this host has routes
      * @param isReady tests whether both ends of a pair encrypt
@@ -92,7 +107,7 @@ public final class Upgrade {
     synchronized boolean follow(
             Config config, List<Peer> peers, Predicate<Peer> isReady, Supplier<List<HostEntry>> members) {
         boolean isOpen = isOpen(config);
-        Set<String> awaited = Set.copyOf(awaited());
+        Map<NodeName, Ipv4> awaited = awaited(config);
         if (config.isFromMesh(Setting.ENCRYPT)) {
             end();
         }
@@ -105,25 +120,21 @@ public final class Upgrade {
         if (isOpen && !unready.isEmpty()) {
             return false;
         }
-        // The peer's wish does not count: after an outage, both hosts await each other, and both require encryption.
-        Predicate<Peer> isAwaited = peer -> awaited.contains(peer.name().text());
-        // While a pair that has been encrypted is in trouble, an open upgrade would make it readable.
-        if (!unready.isEmpty() && unready.stream().allMatch(isAwaited)) {
-            store(OPEN, awaited.stream());
-            LOG.info("a host that has missed the upgrade is back; public pairs may use plain text until all encrypt");
-            return true;
-        }
-        Set<NodeName> done = peers.stream().map(Peer::name).collect(Collectors.toCollection(HashSet::new));
-        unready.stream().filter(isAwaited).forEach(peer -> done.remove(peer.name()));
-        store(
-                ENDED,
-                members.get().stream()
-                        .map(HostEntry::name)
-                        .filter(name -> !done.contains(name) && (awaited.isEmpty() || awaited.contains(name.text())))
-                        .map(NodeName::text));
+        // The hosts that are back come first, because an advertisement names only a few.
+        Map<NodeName, Ipv4> pending = new LinkedHashMap<>();
+        unready.forEach(peer -> pending.put(peer.name(), peer.nodeIp()));
+        Set<NodeName> routed = peers.stream().map(Peer::name).collect(Collectors.toSet());
+        members.get().stream()
+                .map(HostEntry::node)
+                .filter(host -> !routed.contains(host.name()))
+                .sorted(Comparator.comparing(KnownNode::name))
+                .forEach(host -> pending.put(host.name(), host.nodeIp()));
+        pending.keySet().removeIf(name -> !isOpen && !awaited.containsKey(name));
+        List<String> before = facts.get(Fact.PUBLIC_PAIRS);
+        store(ENDED, pending.entrySet().stream().map(host -> host.getKey() + "@" + host.getValue()));
         if (isOpen) {
             LOG.info("no public pair is unencrypted; from now on, this host requires encryption for such pairs");
         }
-        return isOpen;
+        return !before.equals(facts.get(Fact.PUBLIC_PAIRS));
     }
 }

@@ -62,6 +62,22 @@ class PairModeTest {
     }
 
     @Test
+    void onlyThePairWithAnAwaitedHostPrefersEncryption() {
+        Advertisement auto = host("198.51.100.1", OwnEncryption.wish(Config.Encrypt.AUTO));
+        Advertisement upgrading = host("198.51.100.2", Set.of(Feature.PLAIN_IN_PRIVATE, Feature.PREFERS_ENCRYPTION));
+        Advertisement awaitsIt = auto.attached(auto.attachment().awaiting(List.of(upgrading.name())));
+        Advertisement awaitsAnother = auto.attached(auto.attachment().awaiting(List.of(new NodeName("other"))));
+        assertThat(List.of(mode(awaitsIt, upgrading), mode(upgrading, awaitsIt), mode(awaitsIt, awaitsIt)))
+                .containsOnly(PairMode.PREFER);
+        assertThat(List.of(
+                        mode(awaitsAnother, upgrading),
+                        mode(upgrading, awaitsAnother),
+                        mode(awaitsIt, auto),
+                        mode(auto, awaitsIt)))
+                .containsOnly(PairMode.REQUIRE);
+    }
+
+    @Test
     void bothEndsAgreeForAllBitsAndSites() {
         List<Advertisement> others = allHosts(2);
         for (Advertisement a : allHosts(1)) {

@@ -7,7 +7,6 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
@@ -37,7 +36,7 @@ class UpgradeTest {
     @TempDir
     private Path directory;
 
-    private Set<Feature> features = Set.of();
+    private Ipv4 address = PUBLIC;
     private List<String> flags = List.of("--node-name=a", "--subnet=10.42.1.0/24");
 
     /** Each call reads the file again, as a restart does. */
@@ -46,7 +45,7 @@ class UpgradeTest {
     }
 
     private String stored() {
-        return String.join(" ", facts().get(Fact.PUBLIC_PAIRS));
+        return String.join(" ", facts().get(Fact.PUBLIC_PAIRS)).replace("@" + PUBLIC, "");
     }
 
     private String firstStart(boolean hasPolicies, Route... routes) {
@@ -65,10 +64,10 @@ class UpgradeTest {
         List<Peer> peers = names(encrypted + unencrypted)
                 .map(name -> new Peer(
                         name,
-                        PUBLIC,
+                        address,
                         List.of(SUBNET),
                         0,
-                        features,
+                        Set.of(),
                         0,
                         List.of(),
                         SharedNat.NONE,
@@ -83,6 +82,10 @@ class UpgradeTest {
         new Upgrade(facts())
                 .follow(config, peers, peer -> encrypted.contains(peer.name().text()), () -> members);
         return stored();
+    }
+
+    private Map<NodeName, Ipv4> awaited() throws ConfigException {
+        return new Upgrade(facts()).awaited(FreshHost.reader().read(flags, Map.of()));
     }
 
     private static Stream<NodeName> names(String letters) {
@@ -114,17 +117,19 @@ class UpgradeTest {
         upgrade();
         assertThat(follow("b", "", "cd")).isEqualTo("require c d");
         assertThat(follow("", "b", "cd")).isEqualTo("require c d");
-        assertThat(follow("b", "c", "d")).isEqualTo("prefer c d");
+        assertThat(follow("b", "c", "d")).isEqualTo("require c d");
         assertThat(follow("bc", "", "d")).isEqualTo("require d");
         assertThat(follow("b", "c", "d")).isEqualTo("require d");
     }
 
     @Test
-    void returnDoesNotExposeAnotherPair() throws Exception {
+    void hostThatIsBackComesFirstAndHasItsNewAddress() throws Exception {
         upgrade();
-        follow("b", "", "c");
-        assertThat(follow("", "bc", "")).isEqualTo("require c");
-        assertThat(follow("b", "c", "")).isEqualTo("prefer c");
+        follow("b", "", "cd");
+        address = Ipv4.parse("198.51.100.9");
+        assertThat(follow("", "bd", "c")).isEqualTo("require d@198.51.100.9 c");
+        assertThat(awaited())
+                .containsExactly(Map.entry(new NodeName("d"), address), Map.entry(new NodeName("c"), PUBLIC));
     }
 
     @Test
@@ -136,11 +141,11 @@ class UpgradeTest {
     }
 
     @Test
-    void hostThatNamesTheSettingResumesNothing() throws Exception {
+    void hostThatNamesTheSettingAwaitsNobody() throws Exception {
         upgrade();
         follow("b", "", "c");
-        flags = List.of("--node-name=a", "--subnet=10.42.1.0/24", "--encrypt=off");
-        assertThat(follow("b", "c", "")).isEqualTo("require c");
+        flags = List.of("--node-name=a", "--subnet=10.42.1.0/24", "--encrypt=require");
+        assertThat(awaited()).isEmpty();
     }
 
     @Test
@@ -156,7 +161,6 @@ class UpgradeTest {
         upgrade();
         follow("", "b", "");
         assertThat(follow("", "", "b")).isEqualTo("require b");
-        features = OwnEncryption.wish(Config.Encrypt.AUTO);
-        assertThat(follow("", "b", "")).isEqualTo("prefer b");
+        assertThat(follow("", "b", "")).isEqualTo("require b");
     }
 }

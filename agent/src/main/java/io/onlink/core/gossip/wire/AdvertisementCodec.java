@@ -33,6 +33,8 @@ public final class AdvertisementCodec {
     /** The bytes reserved for an advertisement's numbers, such as its seniority, to get longer during a run. */
     private static final int GROWTH = 32;
 
+    private static final int MAX_AWAITED = 8;
+
     private AdvertisementCodec() {}
 
     /** Encodes an advertisement in at most {@value #MAX_BYTES} bytes. Optional parts that do not fit are left out. */
@@ -79,6 +81,12 @@ public final class AdvertisementCodec {
                         .setGossipIp(identity.gossipIp().bits()));
         int room = MAX_BYTES - (advertisement.run().identity().isPresent() ? Identity.SIGNATURE_FIELD : 0);
         InstanceCodec.add(message, advertisement.attachment().instances(), advertisement.subnets(), room);
+        // A peer that is left out asks for the stricter mode, so no pair becomes readable by that.
+        advertisement.attachment().awaited().stream()
+                .limit(MAX_AWAITED)
+                .map(NodeName::text)
+                .takeWhile(name -> message.clone().addAwaited(name).build().getSerializedSize() <= room)
+                .forEach(message::addAwaited);
         byte[] bytes = message.build().toByteArray();
         if (bytes.length <= room) {
             return bytes;
@@ -205,7 +213,10 @@ public final class AdvertisementCodec {
                                 message.getHttpPort(),
                                 message.getCluster(),
                                 site(message),
-                                InstanceCodec.decode(message, subnets))));
+                                InstanceCodec.decode(message, subnets),
+                                message.getAwaitedList().stream()
+                                        .map(NodeName::new)
+                                        .toList())));
     }
 
     private static Site site(io.onlink.proto.v1.Advertisement message) {

@@ -93,6 +93,25 @@ class AdvertisementCodecTest {
                 .isEqualTo(largest(ipv4, GrantToken.of(grant.ipv4Part())));
     }
 
+    @Test
+    void awaitedHostsTakeOnlyTheRoomThatIsLeft() {
+        List<NodeName> hosts = IntStream.range(100, 300)
+                .mapToObj(n -> new NodeName("h".repeat(60) + n))
+                .toList();
+        for (int subnets = 1; subnets <= Advertisement.MAX_SUBNETS; subnets++) {
+            Advertisement alone = largest(
+                    IntStream.range(0, subnets)
+                            .mapToObj(n -> Prefix.parse("10.42." + n + ".0/24"))
+                            .toList(),
+                    GrantToken.NONE);
+            Advertisement heard = AdvertisementCodec.decode(
+                    AdvertisementCodec.encode(alone.attached(alone.attachment().awaiting(hosts))));
+            int count = heard.attachment().awaited().size();
+            assertThat(count).isBetween(subnets == 1 ? 8 : 1, subnets == Advertisement.MAX_SUBNETS ? 7 : 8);
+            assertThat(heard).isEqualTo(alone.attached(alone.attachment().awaiting(hosts.subList(0, count))));
+        }
+    }
+
     private static Advertisement largest(List<Prefix> subnets, GrantToken grant) {
         return new Advertisement(
                 new NodeName("n".repeat(63)),
