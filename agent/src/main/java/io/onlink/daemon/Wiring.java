@@ -237,7 +237,7 @@ final class Wiring {
         Rotations.Loop forRotations =
                 new Rotations.Loop(events::pathsChanged, events::leave, register, startup.exclusions());
         SettingsOrders settingsOrders =
-                new SettingsOrders(meshSettings, consequences(access, encryption), new Random());
+                new SettingsOrders(meshSettings, consequences(access, encryption, stored), new Random());
         Rotations rotations = core.add(new Rotations(own, startup.keys(), disk, forRotations, settingsOrders, history));
         TokenReport tokens = core.add(new TokenReport(config.stateDir(), InstantSource.system()));
         authority.ifPresent(trusted -> core.add(new GrantReport(core.settings::get, trusted, self)));
@@ -293,9 +293,13 @@ final class Wiring {
                 .toList();
     }
 
-    private static Consequences consequences(AccessSwitch access, Encryption encryption) {
+    private static Consequences consequences(AccessSwitch access, Encryption encryption, ListFile<String> file) {
         return new Consequences(
-                access::risks, () -> encryption.tryOut(Config.Encrypt.REQUIRE), encryption::endTrial, access::obstacle);
+                access::risks,
+                () -> encryption.tryOut(Config.Encrypt.REQUIRE),
+                encryption::endTrial,
+                access::obstacle,
+                file::flush);
     }
 
     /** Returns the traffic with each peer: the counts of the packet guard plus those of the fast path. */

@@ -139,6 +139,11 @@ public final class ListFile<T> {
         state.hurry(file);
     }
 
+    /** Returns whether the newest list is on the disk. It waits for one second at most. */
+    public boolean flush() {
+        return state.flush(file);
+    }
+
     /**
      * Writes this list at once if an entry is deleted or changed, and otherwise soon. {@code onlink invite} reads the
      * file {@code nodes}, and must not refuse the address of a host that has just left.

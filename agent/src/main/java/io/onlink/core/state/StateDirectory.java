@@ -93,6 +93,14 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
+    /** Runs this file's delayed write now, and waits for one second at most. Returns whether the file is up to date. */
+    boolean flush(StateFile file) {
+        if (pending.containsKey(file)) {
+            now(() -> writePending(file));
+        }
+        return !pending.containsKey(file);
+    }
+
     /** Begins to replace the state file with this text in UTF-8, and returns at once. Retries every minute. */
     public void keep(StateFile file, String text) {
         soon(file, directory -> file.write(directory, text.getBytes(StandardCharsets.UTF_8)));

@@ -18,6 +18,7 @@ import io.onlink.extension.Subsystem;
 import io.onlink.feature.grants.Authority;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -46,6 +47,7 @@ public final class MeshSettings implements Subsystem, Gate {
     private List<String> keys;
     private List<String> storedKeys = List.of();
     private @Nullable SettingsLine inForce;
+    private @Nullable Promise promise;
     private boolean isSigned;
 
     private boolean waiting;
@@ -53,6 +55,9 @@ public final class MeshSettings implements Subsystem, Gate {
     private @Nullable SettingsLine ofThisPass;
     private @Nullable SettingsLine applied;
     private volatile List<NodeName> oldAgents = List.of();
+
+    /** The newest draft that this host has checked, and the line on which it builds. */
+    private record Promise(SettingsLine draft, Optional<SettingsLine> base) {}
 
     /** Puts the stored line in force, and changes nothing in the kernel. */
     public MeshSettings(
@@ -72,12 +77,17 @@ public final class MeshSettings implements Subsystem, Gate {
             storedKeys = List.of(file.last().get(1).split(" ", -1));
             enforce(line);
         });
+        if (file.last().size() == 4) {
+            SettingsLine.read(file.last().get(2))
+                    .ifPresent(draft -> promise =
+                            new Promise(draft, SettingsLine.read(file.last().get(3))));
+        }
         keysChanged(keys);
     }
 
     /** Returns the line among the lines of the state file {@code settings}. */
     public static Optional<SettingsLine> lineIn(List<String> file) {
-        return file.size() == 2 ? SettingsLine.read(file.get(0)) : Optional.empty();
+        return file.size() >= 2 ? SettingsLine.read(file.get(0)) : Optional.empty();
     }
 
     private void enforce(SettingsLine line) {
@@ -98,13 +108,39 @@ public final class MeshSettings implements Subsystem, Gate {
     public synchronized void keysChanged(Keyring now) {
         keys = now.fingerprints();
         if (isOfThisMesh() && !keys.equals(storedKeys)) {
+            storedKeys = keys;
             store();
         }
     }
 
     private void store() {
-        storedKeys = keys;
-        file.keep().accept(List.of(String.valueOf(inForce), String.join(" ", keys)));
+        List<String> lines = new ArrayList<>(List.of(SettingsLine.text(inForce()), String.join(" ", storedKeys)));
+        if (promise != null) {
+            lines.addAll(List.of(promise.draft.toString(), SettingsLine.text(promise.base)));
+        }
+        file.keep().accept(lines);
+    }
+
+    /** Remembers a draft for the next line, also across a restart, unless this host has checked a newer one. */
+    synchronized void promise(SettingsLine draft) {
+        if (draft.serial() == nextSerial() && !isOutranked(draft)) {
+            promise = new Promise(draft.unsigned(), line());
+            store();
+        }
+    }
+
+    synchronized boolean isOutranked(SettingsLine line) {
+        return promise != null && promise.draft.isAfter(line.unsigned(), meshKey());
+    }
+
+    /** Returns whether a draft may replace this line without building on it. */
+    synchronized boolean hasRival(SettingsLine line) {
+        return promise != null && isOutranked(line) && !promise.base.equals(Optional.of(line));
+    }
+
+    /** Returns the highest attempt for the next line that this host has checked, or 0. */
+    synchronized int checkedAttempt() {
+        return promise != null && promise.draft.serial() == nextSerial() ? promise.draft.attempt() : 0;
     }
 
     /** Returns whether this host has a line of its present mesh, even if the signature of that line fails. */
@@ -144,7 +180,10 @@ public final class MeshSettings implements Subsystem, Gate {
         MeshValues before = inForce().map(SettingsLine::values).orElse(MeshValues.NONE);
         boolean displaces =
                 line().filter(own -> own.serial() == offered.serial()).isPresent();
+        // The numbers of another mesh say nothing about the drafts of this one.
+        promise = offered.serial() < nextSerial() - 1 ? null : promise;
         enforce(offered);
+        storedKeys = keys;
         store();
         history.addAndLog(
                 HistoryEvent.What.MESH_SETTINGS,

@@ -42,7 +42,7 @@ final class Poll {
     private final SettingsOrders orders;
     private final Duration pause;
     private final List<HostEntry> voters;
-    private final boolean hasPermanentHosts;
+
     private final List<HostEntry> asked = new ArrayList<>();
     private final Map<NodeName, Receipt> receipts = new TreeMap<>();
 
@@ -57,15 +57,12 @@ final class Poll {
         // The voters are fixed now, because an ephemeral host that does not answer is soon forgotten.
         Set<Long> ephemeral = orders.runsWith(Feature.EPHEMERAL);
         Set<NodeName> old = tooOld();
-        List<HostEntry> all =
-                members().stream().filter(host -> !old.contains(host.name())).toList();
-        List<HostEntry> permanent = all.stream()
+        voters = members().stream()
+                .filter(host -> !old.contains(host.name()))
                 .filter(host -> !ephemeral.contains(host.boot()))
                 .filter(host -> !(host.equals(parts.self().host())
                         && orders.settings.present().ephemeral()))
                 .toList();
-        hasPermanentHosts = !permanent.isEmpty();
-        voters = hasPermanentHosts ? permanent : all;
     }
 
     /** Calls {@code done} when no host is pending any more, or when the time is over. */
@@ -128,8 +125,10 @@ final class Poll {
         if (2 * accepted > voters.size()) {
             return Optional.empty();
         }
-        return Optional.of("only " + accepted + " of " + voters.size() + (hasPermanentHosts ? " permanent" : "")
-                + " hosts answer");
+        return Optional.of(
+                voters.isEmpty()
+                        ? "a mesh without a permanent host cannot tell whether hosts are cut off"
+                        : "only " + accepted + " of " + voters.size() + " permanent hosts answer");
     }
 
     /** A host without a subnet is left out, because it gets the settings before its first peer. */

@@ -59,6 +59,11 @@ public record SettingsLine(long serial, int attempt, String key, MeshValues valu
         }
     }
 
+    /** Returns the line as text, or "-" if there is none. */
+    static String text(Optional<SettingsLine> line) {
+        return line.map(SettingsLine::toString).orElse(KnownNode.NONE);
+    }
+
     /** Returns the serial that counts on a host that encrypts with this mesh key. */
     long rank(String meshKey) {
         return key.equals(meshKey) ? serial : Math.min(serial, LASTING);

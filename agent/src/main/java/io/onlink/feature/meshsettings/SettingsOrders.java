@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Answers the orders about the mesh's settings, and brings the newest line to the hosts that lack it. In a mesh without
  * such settings, it sends nothing. Only the thread of the orders uses it, except where a method says otherwise.
  *
- * <p>Two changes at once must not both succeed. So a host remembers the newest draft that it has checked, and reports
+ * <p>Two changes at once must not both succeed. So a host stores the newest draft that it has checked, and reports
  * it when a line arrives that the draft would replace unseen. A change needs a majority for its draft and for its line,
  * and two majorities share a host.
  */
@@ -43,16 +43,12 @@ public final class SettingsOrders implements Passenger {
     private final Ring ring;
     private final Random random;
 
-    private volatile @Nullable Promise promise;
     private volatile @Nullable Contest contest;
     private boolean isTrying;
 
     private List<Advertisement> alive = List.of();
     private String toldOf = "";
     private int asking;
-
-    /** The newest draft that this host has checked, and the line on which it builds. */
-    private record Promise(SettingsLine draft, Optional<SettingsLine> base) {}
 
     /** What other hosts have reported while this host had {@code line}: their newest attempt, and a rival draft. */
     private record Contest(Optional<SettingsLine> line, int attempt, boolean hasRival) {}
@@ -79,9 +75,15 @@ public final class SettingsOrders implements Passenger {
         } else if (order.getStep() == Order.Step.CHECK_SETTINGS) {
             check(order, receipt);
         } else if (own.isPresent()) {
-            receipt.setSuperseded(hasRival(own.get()))
+            receipt.setSuperseded(settings.hasRival(own.get()))
                     .setPending(!settings.isApplied())
                     .setRisks(consequences.obstacle().get().orElse(""));
+        }
+        // An answer counts towards a majority, so this host must still know what it has said after a power cut.
+        if (receipt.getRefusal().isEmpty()
+                && !order.getDryRun()
+                && !consequences.flush().getAsBoolean()) {
+            receipt.setPending(true).setRisks("it cannot store the change; see 'onlink status' there");
         }
     }
 
@@ -91,10 +93,10 @@ public final class SettingsOrders implements Passenger {
             receipt.setRefusal(draft == null ? "it cannot read the order" : "it needs the signature of its authority");
             return;
         }
-        if (!order.getDryRun() && draft.serial() == settings.nextSerial() && !isOutranked(draft.unsigned())) {
-            promise = new Promise(draft.unsigned(), settings.line());
+        if (!order.getDryRun()) {
+            settings.promise(draft);
         }
-        receipt.setAttempt(nextAttempt() - 1).setSuperseded(!order.getDryRun() && isOutranked(draft.unsigned()));
+        receipt.setAttempt(nextAttempt() - 1).setSuperseded(!order.getDryRun() && settings.isOutranked(draft));
         Config before = settings.present();
         Config after = settings.with(draft);
         List<String> risks = consequences.risks().apply(before, after);
@@ -110,19 +112,6 @@ public final class SettingsOrders implements Passenger {
             consequences.endTrial().run();
         }
         receipt.setRisks(String.join("\n", risks));
-    }
-
-    private boolean isOutranked(SettingsLine line) {
-        Promise newest = promise;
-        return newest != null
-                && newest.draft.isAfter(line, settings.meshKey())
-                && newest.draft.serial() >= settings.nextSerial() - 1;
-    }
-
-    /** Returns whether a draft may replace this line without building on it. */
-    private boolean hasRival(SettingsLine line) {
-        Promise newest = promise;
-        return newest != null && isOutranked(line.unsigned()) && !newest.base.equals(Optional.of(line));
     }
 
     /** Notes what the receipts of a change say about other drafts. */
@@ -142,11 +131,13 @@ public final class SettingsOrders implements Passenger {
 
     /** Returns the attempt that outranks all drafts for the next line of which this host knows. Any thread may ask. */
     int nextAttempt() {
-        Promise newest = promise;
-        int checked = newest != null && newest.draft.serial() == settings.nextSerial() ? newest.draft.attempt() : 0;
+
         return Math.min(
                 SettingsLine.MAX_ATTEMPT,
-                1 + Math.max(checked, contest().map(Contest::attempt).orElse(0)));
+                1
+                        + Math.max(
+                                settings.checkedAttempt(),
+                                contest().map(Contest::attempt).orElse(0)));
     }
 
     @Override

@@ -43,6 +43,11 @@ public record SettingsState(Optional<SettingsLine> line, Kind kind, long serial,
         return line.map(SettingsLine::values).orElse(MeshValues.NONE);
     }
 
+    /** Returns a copy whose next line has a serial above this one. */
+    public SettingsState after(long signed) {
+        return new SettingsState(line, kind, Math.max(serial, signed + 1), attempt, key);
+    }
+
     /** Returns the next line with these values, without a signature. */
     public SettingsLine draft(MeshValues values) {
         return new SettingsLine(serial, attempt, key, values, KnownNode.NONE);
@@ -55,7 +60,6 @@ public record SettingsState(Optional<SettingsLine> line, Kind kind, long serial,
 
     @Override
     public String toString() {
-        return kind + " " + serial + " " + attempt + " " + key + "\n"
-                + line.map(SettingsLine::toString).orElse(KnownNode.NONE);
+        return kind + " " + serial + " " + attempt + " " + key + "\n" + SettingsLine.text(line);
     }
 }

@@ -28,6 +28,7 @@ public final class ModelSettings {
     public int checksUntilEncrypted;
 
     public boolean isTrying;
+    public boolean hasRoomOnDisk = true;
 
     private final LiveConfig live;
     private final MeshSettings settings;
@@ -48,7 +49,8 @@ public final class ModelSettings {
         };
         orders = new SettingsOrders(
                 settings,
-                new Consequences((before, after) -> risks, trial, () -> isTrying = false, Optional::empty),
+                new Consequences(
+                        (before, after) -> risks, trial, () -> isTrying = false, Optional::empty, () -> hasRoomOnDisk),
                 new Random(1));
         change = new SettingsChange(orders);
     }

@@ -2,7 +2,12 @@ package io.onlink.feature.meshsettings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.Config;
+import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.FreshHost;
 import io.onlink.base.config.Setting;
+import io.onlink.base.crypto.Keyring;
+import io.onlink.base.crypto.MeshKey;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import java.io.IOException;
@@ -10,7 +15,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,5 +46,19 @@ class SettingsFileTest {
         assertThat(line.serial()).isEqualTo(7);
         assertThat(line.values().readable()).isEqualTo(line.values());
         assertThat(line.values().get(Setting.ALLOW)).containsExactly("web-*:tcp/5432@db-*", "*:icmp");
+    }
+
+    @Test
+    void draftIsReadWithOrWithoutALine() throws ConfigException {
+        Config own = FreshHost.reader().read(List.of("--node-name=a", "--subnet=10.42.1.0/24"), Map.of());
+        Keyring keys = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(new Random(1)))));
+        for (List<String> file : List.of(
+                List.of(LINE, "4810b00d", "settings 8 5 4810b00d - -", LINE),
+                List.of("-", "", "settings 1 5 4810b00d access=count -", "-"))) {
+            SettingsState state =
+                    new ModelSettings(own, new ArrayList<>(file), keys, Optional.empty(), () -> {}).state();
+            assertThat(SettingsLine.text(state.line())).isEqualTo(file.get(0));
+            assertThat(state.attempt()).isEqualTo(6);
+        }
     }
 }

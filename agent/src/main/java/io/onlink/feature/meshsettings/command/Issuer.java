@@ -34,10 +34,12 @@ public final class Issuer {
         this.call = call;
         this.jobs = new SignedJobs(call);
         this.client = new SettingsClient(AgentLookup.exact(call));
-        this.state = client.state();
+        SettingsState told = client.state();
         Optional<SettingsLine> last =
                 signs() ? jobs.directory.orElseThrow().lastSettings(SettingsLine::parse) : Optional.empty();
-        this.missed = last.filter(signed -> state.line()
+        // A line that the authority has signed before must never outrank a later one, even if all hosts have lost it.
+        this.state = told.after(last.map(SettingsLine::serial).orElse(0L));
+        this.missed = last.filter(signed -> told.line()
                 .filter(line -> line.equals(signed) || line.serial() > signed.serial())
                 .isEmpty());
         this.mode = call.has(Options.DRY_RUN)
@@ -137,10 +139,10 @@ public final class Issuer {
         }
         if (error.isEmpty() && mode != SettingsChange.Mode.DRY) {
             SettingsLine signed = draft.signed(jobs.approve(draft.statement()));
-            error = attempt(SettingsPage.issue(signed, mode), summary::add);
-            if (signs() && !summary.isEmpty()) {
+            if (signs()) {
                 jobs.directory.orElseThrow().keepSettings(signed.toString());
             }
+            error = attempt(SettingsPage.issue(signed, mode), summary::add);
         }
         if (summary.isEmpty()) {
             throw refusal(error);

@@ -11,8 +11,10 @@ import io.onlink.feature.grants.Authority;
 import io.onlink.feature.grants.AuthorityKey;
 import io.onlink.feature.meshsettings.MeshValues;
 import io.onlink.feature.meshsettings.ModelSettings;
+import io.onlink.feature.meshsettings.SettingsChange;
 import io.onlink.feature.meshsettings.SettingsChange.Mode;
 import io.onlink.feature.meshsettings.SettingsLine;
+import io.onlink.feature.meshsettings.SettingsPage;
 import io.onlink.feature.meshsettings.SettingsState;
 import io.onlink.feature.rotation.protocol.SettingsMesh.Command;
 import io.onlink.proto.v1.Order;
@@ -169,7 +171,7 @@ class MeshSettingsTest {
     }
 
     @Test
-    void meshOfEphemeralHostsNeedsAMajorityToo() {
+    void meshOfEphemeralHostsHasNoMajority() {
         for (int host = 0; host < 5; host++) {
             restart(host, "--ephemeral=true");
             hosts.host(host).claim =
@@ -177,9 +179,88 @@ class MeshSettingsTest {
         }
         hosts.mesh.hosts.forEach(ModelHost::look);
         hosts.mesh.hosts.forEach(ModelHost::spread);
-        hosts.host(0).side = 1;
+        assertThat(allow(0, "a:all").output).contains("without a permanent host", "--force");
+        assertThat(hosts.ended(hosts.allow(hosts.host(0), "a:all", Mode.FORCE)).status)
+                .isZero();
+    }
 
-        assertThat(allow(0, "a:all").output).contains("only 1 of 5 hosts answer");
+    @Test
+    void lineOfACommandThatWasCutOffReplacesNoLaterChangeAfterRestarts() {
+        SettingsState state = hosts.of(hosts.host(0)).state();
+        SettingsLine draft = state.draft(REQUIRE);
+        hosts.run(hosts.host(0), SettingsPage.check(state, draft, Mode.SAFE), new Command(), () -> {
+            hosts.host(0).side = 1;
+            hosts.run(hosts.host(0), SettingsPage.issue(draft, Mode.SAFE), new Command(), () -> {});
+        });
+        hosts.mesh.run(MINUTE);
+        for (int host = 1; host < 5; host++) {
+            restart(host, "");
+        }
+        assertThat(hosts.lines()).containsExactlyInAnyOrder(Optional.of(draft), Optional.empty());
+
+        assertThat(allow(1, WEB).status).isZero();
+        hosts.host(0).side = 0;
+        hosts.mesh.run(MINUTE);
+        assertThat(hosts.mesh.hosts)
+                .allMatch(host -> hosts.of(host).config().text(Setting.ALLOW).equals(WEB));
+    }
+
+    @Test
+    void hostThatCannotStoreTheDraftOrTheLineFailsTheCommand() {
+        hosts.of(hosts.host(3)).hasRoomOnDisk = false;
+        assertThat(allow(0, WEB).output).contains("d: it cannot store the change", "Nothing was changed");
+
+        Command forced = hosts.ended(hosts.allow(hosts.host(0), WEB, Mode.FORCE));
+        assertThat(forced.status).isOne();
+        assertThat(forced.output).contains("4 of 5 hosts follow it", "d: it cannot store the change");
+        assertThat(config(3).text(Setting.ALLOW)).isEqualTo(WEB);
+    }
+
+    @Test
+    void draftWithTheLastAttemptBlocksNoForcedChange() {
+        SettingsState state = hosts.of(hosts.host(4)).state();
+        SettingsLine last = new SettingsLine(1, 999_999_999, state.key(), REQUIRE, "-");
+        hosts.run(hosts.host(4), SettingsPage.check(state, last, Mode.SAFE), new Command(), () -> {});
+        hosts.mesh.run(MINUTE);
+        assertThat(allow(0, WEB).output).contains(SettingsChange.RIVAL);
+
+        hosts.ended(hosts.allow(hosts.host(0), WEB, Mode.FORCE));
+        assertThat(config(4).text(Setting.ALLOW)).isEqualTo(WEB);
+        assertThat(allow(0, "b:all").status).isZero();
+    }
+
+    @Test
+    void hostThatHasMissedTheFirstChangeLearnsItFromItsOwnCheck() {
+        SettingsState missed = hosts.of(hosts.host(4)).state();
+        hosts.host(4).side = 1;
+        hosts.mesh.run(MINUTE);
+        allow(0, WEB);
+        hosts.host(4).side = 0;
+        hosts.host(4).look();
+        Command command = hosts.ended(hosts.issue(hosts.host(4), missed, missed.draft(MeshValues.NONE), Mode.FORCE));
+        assertThat(command.output).contains("came first", "Nothing was changed");
+        assertThat(config(4).text(Setting.ALLOW)).isEqualTo(WEB);
+    }
+
+    @Test
+    void numbersOfAnotherMeshBlockNoChange() {
+        List.of(WEB, "b:all", "c:all").forEach(rule -> allow(0, rule));
+        Keyring other = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(hosts.mesh.random))));
+        ModelHost stranger = hosts.mesh.join(other);
+        hosts.ended(hosts.set(stranger, REQUIRE, Mode.FORCE));
+        hosts.host(4).file = other;
+        hosts.host(4).start();
+        assertThat(hosts.of(hosts.host(4)).state().serial())
+                .as("an orphan counts")
+                .isEqualTo(4);
+
+        hosts.mesh.run(MINUTE);
+        assertThat(hosts.of(hosts.host(4)).state())
+                .extracting(SettingsState::serial, SettingsState::attempt)
+                .containsExactly(2L, 1);
+        assertThat(hosts.ended(hosts.allow(stranger, WEB, Mode.FORCE)).output)
+                .contains("follow it")
+                .doesNotContain("may replace");
     }
 
     @Test
