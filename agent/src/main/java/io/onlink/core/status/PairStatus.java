@@ -19,6 +19,9 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
     /** The status while this node and the peer are still exchanging IPsec keys. */
     public static final PairStatus EXCHANGING = plain(Kind.NEGOTIATING, "exchanging keys");
 
+    /** A detail with these words belongs to a pair whose packets are dropped. */
+    public static final String NO_TRAFFIC = ", so there is no traffic";
+
     /** The state of the encryption between this node and the peer. */
     public enum Kind {
         /** Traffic is encrypted in both directions, and unencrypted packets are dropped. */
@@ -74,7 +77,9 @@ public record PairStatus(Kind kind, String detail, long since, boolean sendsEsp,
 
     /** Returns the status as a text for users, such as "encrypted since 2026-01-31T12:00:00Z". */
     public String text() {
-        return (kind == Kind.ENCRYPTED ? "encrypted since " + Instant.ofEpochSecond(since) : "not encrypted")
+        // "Not encrypted" would read like a leak where no packet leaves at all.
+        String otherwise = detail.contains(NO_TRAFFIC) ? "blocked" : "not encrypted";
+        return (kind == Kind.ENCRYPTED ? "encrypted since " + Instant.ofEpochSecond(since) : otherwise)
                 + (detail.isEmpty() ? "" : ": " + detail);
     }
 }

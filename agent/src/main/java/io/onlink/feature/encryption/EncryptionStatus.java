@@ -82,10 +82,9 @@ record EncryptionStatus(Config config, EspSupport support, Upgrade upgrade) {
         if (!pair.kind().isProblem() && !readable) {
             return Optional.empty();
         }
-        // "Not encrypted" would read like a leak where no packet leaves at all.
-        boolean stopped = peer.requiresEncryption() && (pair.kind() == Kind.BLOCKED || pair.kind() == Kind.REFUSED);
+
         Problem problem = Code.NOT_ENCRYPTED
-                .error("traffic with " + peer.name() + " is " + (stopped ? "blocked: " + pair.detail() : pair.text()))
+                .error("traffic with " + peer.name() + " is " + pair.text())
                 .about(peer.name());
         return Optional.of(
                 pair.kind() == Kind.BLOCKED

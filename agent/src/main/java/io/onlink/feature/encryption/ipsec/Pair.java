@@ -413,10 +413,10 @@ final class Pair {
                                 ? "waiting for its routes to move to the vti link"
                                 : PairStatus.EXCHANGING.detail();
             case BLOCKED ->
-                "ESP does not pass " + blockedPath() + (required() ? ", so there is no traffic" : "")
+                "ESP does not pass " + blockedPath() + (required() ? PairStatus.NO_TRAFFIC : "")
                         + "; check that the firewalls on that path allow IP protocol 50";
             case PEER_OFF, EXPOSED -> cannotEncrypt("");
-            case REFUSED -> cannotEncrypt(", so there is no traffic");
+            case REFUSED -> cannotEncrypt(PairStatus.NO_TRAFFIC);
             case OFF -> PairStatus.NOT_ASKED.detail();
             case FAILED -> failure;
         };

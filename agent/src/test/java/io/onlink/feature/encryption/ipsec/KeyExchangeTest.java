@@ -248,7 +248,7 @@ class KeyExchangeTest {
         a.espDropped = true;
         mesh.run(120);
         assertThat(mesh.readable).isZero();
-        assertThat(b.status().text()).contains("ESP does not pass", "no traffic");
+        assertThat(b.status().text()).contains("blocked: ESP does not pass", "no traffic");
     }
 
     /** Such a host has WireGuard in place of ESP. */
