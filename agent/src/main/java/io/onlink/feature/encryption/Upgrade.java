@@ -41,6 +41,7 @@ public final class Upgrade {
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
 
     private final FactsFile facts;
+    private volatile boolean hasReturnedHost;
 
     public Upgrade(FactsFile facts) {
         this.facts = facts;
@@ -74,11 +75,18 @@ public final class Upgrade {
      * restarted agent leave the routes to them unblocked before it hears them.
      */
     Map<NodeName, Ipv4> awaited(Config config) {
+        return hasDefault(config) ? stored() : Map.of();
+    }
+
+    private Map<NodeName, Ipv4> stored() {
         Map<NodeName, Ipv4> hosts = new LinkedHashMap<>();
-        if (hasDefault(config)) {
-            facts.get(Fact.PUBLIC_PAIRS, Upgrade::parseHost).forEach(hosts::putAll);
-        }
+        facts.get(Fact.PUBLIC_PAIRS, Upgrade::parseHost).forEach(hosts::putAll);
         return hosts;
+    }
+
+    /** Returns whether an awaited host is back, and its pair is not encrypted yet. */
+    boolean hasReturnedHost(Config config) {
+        return hasReturnedHost && hasDefault(config);
     }
 
     private static Map<NodeName, Ipv4> parseHost(String value) {
@@ -88,6 +96,7 @@ public final class Upgrade {
 
     /** Ends the upgrade for good, also for the hosts that are off. */
     synchronized void end() {
+        hasReturnedHost = false;
         store(ENDED, Stream.of());
     }
 
@@ -106,12 +115,12 @@ public final class Upgrade {
      */
     synchronized boolean follow(
             Config config, List<Peer> peers, Predicate<Peer> isReady, Supplier<List<HostEntry>> members) {
-        boolean isOpen = isOpen(config);
-        Map<NodeName, Ipv4> awaited = awaited(config);
         if (config.isFromMesh(Setting.ENCRYPT)) {
             end();
         }
-        if (!hasDefault(config) || (!isOpen && awaited.isEmpty())) {
+        boolean isOpen = isOpen(config);
+        Map<NodeName, Ipv4> awaited = stored();
+        if (!isOpen && awaited.isEmpty()) {
             return false;
         }
         List<Peer> unready = peers.stream()
@@ -130,11 +139,13 @@ public final class Upgrade {
                 .sorted(Comparator.comparing(KnownNode::name))
                 .forEach(host -> pending.put(host.name(), host.nodeIp()));
         pending.keySet().removeIf(name -> !isOpen && !awaited.containsKey(name));
+        boolean hadReturnedHost = hasReturnedHost;
+        hasReturnedHost = pending.keySet().stream().anyMatch(routed::contains);
         List<String> before = facts.get(Fact.PUBLIC_PAIRS);
         store(ENDED, pending.entrySet().stream().map(host -> host.getKey() + "@" + host.getValue()));
         if (isOpen) {
             LOG.info("no public pair is unencrypted; from now on, this host requires encryption for such pairs");
         }
-        return !before.equals(facts.get(Fact.PUBLIC_PAIRS));
+        return hadReturnedHost != hasReturnedHost || !before.equals(facts.get(Fact.PUBLIC_PAIRS));
     }
 }

@@ -37,6 +37,7 @@ class UpgradeTest {
     private Path directory;
 
     private Ipv4 address = PUBLIC;
+    private boolean hasReturnedHost;
     private List<String> flags = List.of("--node-name=a", "--subnet=10.42.1.0/24");
 
     /** Each call reads the file again, as a restart does. */
@@ -79,8 +80,9 @@ class UpgradeTest {
                 .map(node -> new HostEntry(node, HostEntry.State.SILENT, 0))
                 .toList();
         Config config = FreshHost.reader().read(flags, Map.of());
-        new Upgrade(facts())
-                .follow(config, peers, peer -> encrypted.contains(peer.name().text()), () -> members);
+        Upgrade run = new Upgrade(facts());
+        run.follow(config, peers, peer -> encrypted.contains(peer.name().text()), () -> members);
+        hasReturnedHost = run.hasReturnedHost(config);
         return stored();
     }
 
@@ -146,6 +148,25 @@ class UpgradeTest {
         follow("b", "", "c");
         flags = List.of("--node-name=a", "--subnet=10.42.1.0/24", "--encrypt=require");
         assertThat(awaited()).isEmpty();
+    }
+
+    @Test
+    void onlyAHostThatIsBackAndUnencryptedCountsAsReturned() throws Exception {
+        upgrade();
+        follow("b", "", "cd");
+        assertThat(hasReturnedHost).isFalse();
+        follow("b", "c", "d");
+        assertThat(hasReturnedHost).isTrue();
+        follow("c", "b", "d");
+        assertThat(hasReturnedHost).isFalse();
+    }
+
+    @Test
+    void pairThatEncryptsWhilePreferIsNamedIsNotAwaitedAfterwards() throws Exception {
+        upgrade();
+        follow("b", "", "c");
+        flags = List.of("--node-name=a", "--subnet=10.42.1.0/24", "--encrypt=prefer");
+        assertThat(follow("bc", "", "")).isEqualTo("require");
     }
 
     @Test
