@@ -47,7 +47,9 @@ public final class MeshSettings implements Subsystem, Gate {
     private List<String> keys;
     private List<String> storedKeys = List.of();
     private @Nullable SettingsLine inForce;
-    private @Nullable Promise promise;
+    /** The newest draft that this host has checked. */
+    private @Nullable SettingsLine promise;
+
     private boolean isSigned;
 
     private boolean waiting;
@@ -55,9 +57,6 @@ public final class MeshSettings implements Subsystem, Gate {
     private @Nullable SettingsLine ofThisPass;
     private @Nullable SettingsLine applied;
     private volatile List<NodeName> oldAgents = List.of();
-
-    /** The newest draft that this host has checked, and the line on which it builds. */
-    private record Promise(SettingsLine draft, Optional<SettingsLine> base) {}
 
     /** Puts the stored line in force, and changes nothing in the kernel. */
     public MeshSettings(
@@ -77,11 +76,7 @@ public final class MeshSettings implements Subsystem, Gate {
             storedKeys = List.of(file.last().get(1).split(" ", -1));
             enforce(line);
         });
-        if (file.last().size() == 4) {
-            SettingsLine.read(file.last().get(2))
-                    .ifPresent(draft -> promise =
-                            new Promise(draft, SettingsLine.read(file.last().get(3))));
-        }
+        promise = file.last().size() > 2 ? SettingsLine.read(file.last().get(2)).orElse(null) : null;
         keysChanged(keys);
     }
 
@@ -116,7 +111,7 @@ public final class MeshSettings implements Subsystem, Gate {
     private void store() {
         List<String> lines = new ArrayList<>(List.of(SettingsLine.text(inForce()), String.join(" ", storedKeys)));
         if (promise != null) {
-            lines.addAll(List.of(promise.draft.toString(), SettingsLine.text(promise.base)));
+            lines.add(promise.toString());
         }
         file.keep().accept(lines);
     }
@@ -124,23 +119,24 @@ public final class MeshSettings implements Subsystem, Gate {
     /** Remembers a draft for the next line, also across a restart, unless this host has checked a newer one. */
     synchronized void promise(SettingsLine draft) {
         if (draft.serial() == nextSerial() && !isOutranked(draft)) {
-            promise = new Promise(draft.unsigned(), line());
+            promise = draft.unsigned();
             store();
         }
     }
 
+    /** Returns whether a draft that this host has checked would replace this line. */
     synchronized boolean isOutranked(SettingsLine line) {
-        return promise != null && promise.draft.isAfter(line.unsigned(), meshKey());
+        return promise != null && promise.isAfter(line.unsigned(), meshKey());
     }
 
-    /** Returns whether a draft may replace this line without building on it. */
-    synchronized boolean hasRival(SettingsLine line) {
-        return promise != null && isOutranked(line) && !promise.base.equals(Optional.of(line));
+    /** Returns whether a draft that this host has checked would change the present values. */
+    synchronized boolean hasOpenDraft() {
+        return inForce == null ? promise != null : isOutranked(inForce);
     }
 
     /** Returns the highest attempt for the next line that this host has checked, or 0. */
     synchronized int checkedAttempt() {
-        return promise != null && promise.draft.serial() == nextSerial() ? promise.draft.attempt() : 0;
+        return promise != null && promise.serial() == nextSerial() ? promise.attempt() : 0;
     }
 
     /** Returns whether this host has a line of its present mesh, even if the signature of that line fails. */
@@ -174,7 +170,9 @@ public final class MeshSettings implements Subsystem, Gate {
     /** Takes the line if it is valid, and newer than this host's. */
     synchronized void offer(SettingsLine offered, NodeName from) {
         boolean isNewer = line().map(own -> offered.isAfter(own, meshKey())).orElse(true);
-        if (!isNewer || !isApproved(offered.statement(), offered.approval())) {
+        // The authority's serials only grow, whatever the mesh key is.
+        boolean isReplay = authority.isPresent() && isSigned && inForce != null && inForce.isAfter(offered, meshKey());
+        if (!isNewer || isReplay || !isApproved(offered.statement(), offered.approval())) {
             return;
         }
         MeshValues before = inForce().map(SettingsLine::values).orElse(MeshValues.NONE);

@@ -42,7 +42,6 @@ final class Poll {
     private final SettingsOrders orders;
     private final Duration pause;
     private final List<HostEntry> voters;
-
     private final List<HostEntry> asked = new ArrayList<>();
     private final Map<NodeName, Receipt> receipts = new TreeMap<>();
 

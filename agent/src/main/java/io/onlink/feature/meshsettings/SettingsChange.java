@@ -51,16 +51,16 @@ public final class SettingsChange {
     SettingsState state() {
         synchronized (settings) {
             return new SettingsState(
-                    settings.inForce(),
-                    settings.isWaiting()
-                            ? SettingsState.Kind.CONTESTED
-                            : settings.line().isEmpty()
-                                    ? SettingsState.Kind.ORPHAN
-                                    : orders.isContested() ? SettingsState.Kind.CONTESTED : SettingsState.Kind.VALID,
-                    settings.nextSerial(),
-                    orders.nextAttempt(),
-                    settings.meshKey());
+                    settings.inForce(), kind(), settings.nextSerial(), orders.nextAttempt(), settings.meshKey());
         }
+    }
+
+    private SettingsState.Kind kind() {
+        boolean isOrphan = settings.line().isEmpty() && settings.inForce().isPresent();
+        if (!isOrphan && (settings.isWaiting() || orders.isContested())) {
+            return SettingsState.Kind.CONTESTED;
+        }
+        return settings.line().isEmpty() ? SettingsState.Kind.ORPHAN : SettingsState.Kind.VALID;
     }
 
     /** Asks all hosts what the draft would cut off. It builds on the {@link SettingsState#hash} {@code seen}. */
@@ -81,7 +81,7 @@ public final class SettingsChange {
         Poll poll = new Poll(parts, orders, BETWEEN_CHECKS);
         poll.ask(order, receipts -> {
             orders.learn(receipts.values(), false);
-            orders.takeNewer(receipts);
+
             // Only a valid line counts, so a member cannot block --force with a mere claim.
             Optional<String> objection = settings.line().equals(base)
                     ? objection(poll, mode)

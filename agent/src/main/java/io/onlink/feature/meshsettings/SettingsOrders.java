@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * such settings, it sends nothing. Only the thread of the orders uses it, except where a method says otherwise.
  *
  * <p>Two changes at once must not both succeed. So a host stores the newest draft that it has checked, and reports
- * it when a line arrives that the draft would replace unseen. A change needs a majority for its draft and for its line,
+ * it when a line arrives that the draft would replace. A change needs a majority for its draft and for its line,
  * and two majorities share a host.
  */
 public final class SettingsOrders implements Passenger {
@@ -75,7 +74,7 @@ public final class SettingsOrders implements Passenger {
         } else if (order.getStep() == Order.Step.CHECK_SETTINGS) {
             check(order, receipt);
         } else if (own.isPresent()) {
-            receipt.setSuperseded(settings.hasRival(own.get()))
+            receipt.setSuperseded(settings.isOutranked(own.get()))
                     .setPending(!settings.isApplied())
                     .setRisks(consequences.obstacle().get().orElse(""));
         }
@@ -83,7 +82,8 @@ public final class SettingsOrders implements Passenger {
         if (receipt.getRefusal().isEmpty()
                 && !order.getDryRun()
                 && !consequences.flush().getAsBoolean()) {
-            receipt.setPending(true).setRisks("it cannot store the change; see 'onlink status' there");
+            receipt.setPending(true)
+                    .setRisks(("it cannot store the change; see 'onlink status' there\n" + receipt.getRisks()).strip());
         }
     }
 
@@ -117,7 +117,10 @@ public final class SettingsOrders implements Passenger {
     /** Notes what the receipts of a change say about other drafts. */
     void learn(Collection<Receipt> receipts, boolean rival) {
         int attempt = receipts.stream().mapToInt(Receipt::getAttempt).max().orElse(0);
-        contest = new Contest(settings.line(), Math.min(attempt, SettingsLine.MAX_ATTEMPT), rival || isContested());
+        contest = new Contest(
+                settings.line(),
+                Math.min(attempt, SettingsLine.MAX_ATTEMPT),
+                rival || contest().filter(Contest::hasRival).isPresent());
     }
 
     private Optional<Contest> contest() {
@@ -126,12 +129,11 @@ public final class SettingsOrders implements Passenger {
 
     /** Returns whether a rival draft threatens this host's line, so that it needs a new one. Any thread may ask. */
     boolean isContested() {
-        return contest().filter(Contest::hasRival).isPresent();
+        return settings.hasOpenDraft() || contest().filter(Contest::hasRival).isPresent();
     }
 
     /** Returns the attempt that outranks all drafts for the next line of which this host knows. Any thread may ask. */
     int nextAttempt() {
-
         return Math.min(
                 SettingsLine.MAX_ATTEMPT,
                 1
@@ -169,15 +171,12 @@ public final class SettingsOrders implements Passenger {
         Signed order = parts.orders().sign(order(Order.Step.SETTINGS, settings.line()));
         for (HostEntry host : hosts) {
             parts.orders().send(List.of(host), any -> order, Orders.UNNOTICED_OUTAGE, receipts -> {
-                takeNewer(receipts);
+                receipts.values()
+                        .forEach(receipt -> SettingsLine.read(receipt.getSettings())
+                                .ifPresent(newer -> settings.offer(newer, host.name())));
                 afterEach.run();
             });
         }
-    }
-
-    void takeNewer(Map<NodeName, Receipt> receipts) {
-        receipts.forEach((host, receipt) ->
-                SettingsLine.read(receipt.getSettings()).ifPresent(newer -> settings.offer(newer, host)));
     }
 
     static Order.Builder order(Order.Step step, Optional<SettingsLine> line) {

@@ -43,9 +43,9 @@ public record SettingsState(Optional<SettingsLine> line, Kind kind, long serial,
         return line.map(SettingsLine::values).orElse(MeshValues.NONE);
     }
 
-    /** Returns a copy whose next line has a serial above this one. */
-    public SettingsState after(long signed) {
-        return new SettingsState(line, kind, Math.max(serial, signed + 1), attempt, key);
+    /** Returns a copy whose next line has a serial above that of this one. */
+    public SettingsState after(SettingsLine signed) {
+        return new SettingsState(line, kind, Math.max(serial, signed.rank(key) + 1), attempt, key);
     }
 
     /** Returns the next line with these values, without a signature. */

@@ -56,6 +56,7 @@ public record AuthorityDirectory(Path path, String option) {
     /** The file with the last line of the mesh's settings that was issued with this key. */
     private static final String SETTINGS = "settings";
 
+    private static final String SIGNED_SETTINGS = "settings-signed";
     private static final String SETTINGS_FORMAT = "# onlink settings 1";
     private static final int MAX_KEY_BYTES = 8192;
     private static final int MAX_LIST_BYTES = 16 << 20;
@@ -212,15 +213,33 @@ public record AuthorityDirectory(Path path, String option) {
         return list;
     }
 
+    /** Returns the last line of the mesh's settings that an agent has taken from this authority. */
     public <T> Optional<T> lastSettings(Function<String, T> parser) throws ExitException {
-        List<T> lines = new ArrayList<>();
-        readLines(SETTINGS, SETTINGS_FORMAT, line -> lines.add(parser.apply(line.strip())));
-        return lines.stream().findFirst();
+        return lastLine(SETTINGS, parser);
     }
 
     public void keepSettings(String line) throws ExitException {
+        keepLine(SETTINGS, line);
+    }
+
+    /** Returns the last such line that this authority has signed, even if no agent has confirmed it. */
+    public <T> Optional<T> lastSignedSettings(Function<String, T> parser) throws ExitException {
+        return lastLine(SIGNED_SETTINGS, parser);
+    }
+
+    public void keepSignedSettings(String line) throws ExitException {
+        keepLine(SIGNED_SETTINGS, line);
+    }
+
+    private <T> Optional<T> lastLine(String name, Function<String, T> parser) throws ExitException {
+        List<T> lines = new ArrayList<>();
+        readLines(name, SETTINGS_FORMAT, line -> lines.add(parser.apply(line.strip())));
+        return lines.stream().findFirst();
+    }
+
+    private void keepLine(String name, String line) throws ExitException {
         if (Files.isWritable(path)) {
-            writeLines(SETTINGS, SETTINGS_FORMAT, List.of(line));
+            writeLines(name, SETTINGS_FORMAT, List.of(line));
         }
     }
 

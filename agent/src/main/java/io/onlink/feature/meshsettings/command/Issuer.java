@@ -38,7 +38,13 @@ public final class Issuer {
         Optional<SettingsLine> last =
                 signs() ? jobs.directory.orElseThrow().lastSettings(SettingsLine::parse) : Optional.empty();
         // A line that the authority has signed before must never outrank a later one, even if all hosts have lost it.
-        this.state = told.after(last.map(SettingsLine::serial).orElse(0L));
+        this.state = signs()
+                ? jobs.directory
+                        .orElseThrow()
+                        .lastSignedSettings(SettingsLine::parse)
+                        .map(told::after)
+                        .orElse(told)
+                : told;
         this.missed = last.filter(signed -> told.line()
                 .filter(line -> line.equals(signed) || line.serial() > signed.serial())
                 .isEmpty());
@@ -140,9 +146,12 @@ public final class Issuer {
         if (error.isEmpty() && mode != SettingsChange.Mode.DRY) {
             SettingsLine signed = draft.signed(jobs.approve(draft.statement()));
             if (signs()) {
-                jobs.directory.orElseThrow().keepSettings(signed.toString());
+                jobs.directory.orElseThrow().keepSignedSettings(signed.toString());
             }
             error = attempt(SettingsPage.issue(signed, mode), summary::add);
+            if (signs() && !summary.isEmpty()) {
+                jobs.directory.orElseThrow().keepSettings(signed.toString());
+            }
         }
         if (summary.isEmpty()) {
             throw refusal(error);

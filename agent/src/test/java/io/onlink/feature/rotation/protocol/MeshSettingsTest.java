@@ -198,6 +198,7 @@ class MeshSettingsTest {
         }
         assertThat(hosts.lines()).containsExactlyInAnyOrder(Optional.of(draft), Optional.empty());
 
+        assertThat(hosts.of(hosts.host(1)).state().kind()).isEqualTo(SettingsState.Kind.CONTESTED);
         assertThat(allow(1, WEB).status).isZero();
         hosts.host(0).side = 0;
         hosts.mesh.run(MINUTE);
@@ -208,7 +209,9 @@ class MeshSettingsTest {
     @Test
     void hostThatCannotStoreTheDraftOrTheLineFailsTheCommand() {
         hosts.of(hosts.host(3)).hasRoomOnDisk = false;
-        assertThat(allow(0, WEB).output).contains("d: it cannot store the change", "Nothing was changed");
+        hosts.of(hosts.host(3)).risks = List.of("it would cut a connection");
+        assertThat(allow(0, WEB).output)
+                .contains("d: it cannot store the change", "d: it would cut a connection", "Nothing was changed");
 
         Command forced = hosts.ended(hosts.allow(hosts.host(0), WEB, Mode.FORCE));
         assertThat(forced.status).isOne();
@@ -230,15 +233,15 @@ class MeshSettingsTest {
     }
 
     @Test
-    void hostThatHasMissedTheFirstChangeLearnsItFromItsOwnCheck() {
+    void hostThatHasMissedTheFirstChangeCannotConfirmThatThereIsNone() {
         SettingsState missed = hosts.of(hosts.host(4)).state();
         hosts.host(4).side = 1;
         hosts.mesh.run(MINUTE);
         allow(0, WEB);
         hosts.host(4).side = 0;
         hosts.host(4).look();
-        Command command = hosts.ended(hosts.issue(hosts.host(4), missed, missed.draft(MeshValues.NONE), Mode.FORCE));
-        assertThat(command.output).contains("came first", "Nothing was changed");
+        Command command = hosts.ended(hosts.issue(hosts.host(4), missed, missed.draft(MeshValues.NONE), Mode.SAFE));
+        assertThat(command.output).contains("Nothing was changed");
         assertThat(config(4).text(Setting.ALLOW)).isEqualTo(WEB);
     }
 
@@ -364,6 +367,18 @@ class MeshSettingsTest {
         }
         assertThat(hosts.lines()).isEqualTo(newest);
         assertThat(hosts.of(hosts.host(2)).isTrying).isFalse();
+
+        // The line becomes an orphan, but it still outranks the older one.
+        ModelSettings moved = hosts.of(hosts.host(2));
+        moved.keysChanged(Keyring.of(List.of(MeshKey.parse(MeshKey.newText(hosts.mesh.random)))));
+        moved.orders.handle(
+                Order.newBuilder()
+                        .setStep(Order.Step.SETTINGS)
+                        .setSettings(older.toString())
+                        .build(),
+                hosts.host(1).name,
+                Receipt.newBuilder());
+        assertThat(moved.config().text(Setting.ALLOW)).isEqualTo(WEB + ",b:all");
     }
 
     @Test
