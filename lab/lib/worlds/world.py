@@ -98,6 +98,9 @@ class World:
         named = self.old + self.private + self.lan + self.cuts + self.public + self.stock + self.routers
         if set(named) - {",", *sites}:
             return "a dimension names a host that `sites` lacks"
+        public = {
+            site for name, site in sites.items() if site not in self.homes + self.internal and name not in self.private
+        }
         rules = {
             "a public card needs a plain host": not all(map(self.allows_public_card, self.public)),
             "a stock firewall must be the only one": not all(map(self.allows_stock, self.stock)),
@@ -109,6 +112,9 @@ class World:
             "an internal network has no NAT": set(self.internal) & set(self.nat + self.homes),
             "a NAT gateway does not lead to an internal network": self.internal and self.private,
             "NAT needs a first host with a public address": self.nat + self.homes and self.sites[0] in self.internal,
+            "a host behind 1:1 NAT learns its address only from a public host in another network": any(
+                site in self.nat and name not in "a" + self.private and public == {site} for name, site in sites.items()
+            ),
             "accept-lans excludes direct": self.lan and self.direct,
             "onecard needs gateways in one network without NAT": self.onecard
             and (len({sites[name] for name in self.lan}) != 1 or sites[self.lan[0]] in self.nat + self.homes),
