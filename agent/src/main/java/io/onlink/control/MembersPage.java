@@ -155,11 +155,20 @@ final class MembersPage {
                     "not all pairs of " + Problem.some(troubled) + " encrypt; first follow 'onlink status' there");
         }
         if (!plain.isEmpty()) {
+            // The mesh's value does not reach a pair whose hosts both name their own.
+            List<String> own = names(
+                    survey,
+                    host -> host.report()
+                            .filter(report -> report.encrypted() < report.peers()
+                                    && report.settings().containsKey(Setting.ENCRYPT.key())
+                                    && !report.defaults().contains(Setting.ENCRYPT.key()))
+                            .isPresent());
             return new Require(
                     "no",
                     plain,
-                    "some traffic of " + Problem.some(plain)
-                            + " is not encrypted; to encrypt all traffic, run 'onlink set --all encrypt=require'");
+                    "some traffic of " + Problem.some(plain) + " is not encrypted; to encrypt all traffic, run "
+                            + (own.size() > 1 ? "'onlink unset encrypt' on " + Problem.some(own) + ", and then " : "")
+                            + "'onlink set --all encrypt=require'");
         }
         if (!survey.off().isEmpty()) {
             return new Require(

@@ -156,7 +156,9 @@ class MeshPagesTest {
         assertThat(MembersPage.text(byWireGuard)).doesNotContain("off").contains("require is safe");
         assertThat(MembersPage.json(byWireGuard)).doesNotContain("off");
         assertThat(MembersPage.text(mesh(usual, host(2, noEsp, prefer, 0, ""))))
-                .contains("prefer:0/2", "some traffic of h2 is not encrypted; to encrypt all traffic, run");
+                .contains("prefer:0/2", "some traffic of h2 is not encrypted; to encrypt all traffic, run 'onlink set");
+        assertThat(MembersPage.text(mesh(host(1, noEsp, prefer, 0, ""), host(2, noEsp, prefer, 0, ""))))
+                .contains("run 'onlink unset encrypt' on h1, h2, and then 'onlink set --all encrypt=require'");
         assertThat(MembersPage.text(mesh(usual, host(2, PREFER, prefer, 1, "traffic with h1 is blocked"))))
                 .contains("not all pairs of h2 encrypt; first follow 'onlink status' there")
                 .doesNotContain("encrypt=require");

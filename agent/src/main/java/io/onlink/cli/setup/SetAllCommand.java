@@ -128,8 +128,12 @@ public final class SetAllCommand {
                         .toList());
         if (!call.has(Options.DRY_RUN)) {
             if (drops) {
+                // Rules need a mode, and enforce is refused until they have been counted.
                 call.out()
-                        .println("To restore the old rules, run: onlink set --all "
+                        .println("To restore the old rules"
+                                + (after.has(Setting.ACCESS)
+                                        ? ", run: onlink set --all "
+                                        : " and count denials, run: onlink set --all access=count ")
                                 + Problem.word("allow=" + String.join(",", before.get(Setting.ALLOW))));
             }
             if (!moved.isEmpty()) {

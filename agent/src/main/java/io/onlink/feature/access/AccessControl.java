@@ -189,7 +189,7 @@ public final class AccessControl implements Subsystem {
                 ? Optional.empty()
                 : Optional.of(Code.ACCESS
                         .note("no host matches " + Problem.some(rules))
-                        .advise("compare the names with 'onlink members'"));
+                        .advise("unless those hosts are off, compare the names with 'onlink members'"));
     }
 
     static List<Problem> denials(DenialLog log, AccessPolicy policy, Senders senders) {

@@ -187,7 +187,7 @@ public final class MeshSettings implements Subsystem, Gate {
                 HistoryEvent.What.MESH_SETTINGS,
                 from.text(),
                 "change " + offered.serial() + " of the mesh's settings"
-                        + (displaces ? " replaces another with that number" : "") + ", says " + from + ": "
+                        + (displaces ? " replaces another with that number" : "") + ", received from " + from + ": "
                         + before.readable().changesTo(offered.values().readable()),
                 Map.of("serial", Long.toString(offered.serial())));
         passSoon.run();
