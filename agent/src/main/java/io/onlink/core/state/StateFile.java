@@ -39,8 +39,8 @@ public enum StateFile {
             "a line for each `onlink forget`: its number, the names with commas, the authority's signature or `-`",
             "after a restart, this host cannot tell others which hosts were forgotten"),
     SETTINGS(
-            "the line of the [mesh's settings](mesh-settings.md#the-line),"
-                    + " and a line with the fingerprints of this host's mesh keys",
+            "the line of the [mesh's settings](mesh-settings.md#the-line) or `-`,"
+                    + " a line with the fingerprints of this host's mesh keys, and the last draft, if any",
             "after a restart, this host has older settings of the mesh until a member tells it the newest"),
     RESERVED(
             "a line for each reserved subnet, the oldest first: name, node IP, subnet",

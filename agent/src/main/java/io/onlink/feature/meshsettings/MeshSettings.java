@@ -102,6 +102,10 @@ public final class MeshSettings implements Subsystem, Gate {
     @Override
     public synchronized void keysChanged(Keyring now) {
         keys = now.fingerprints();
+        if (inForce != null && !isOfThisMesh() && promise != null && !keys.contains(promise.key())) {
+            // The draft of another mesh would outrank this mesh's first changes.
+            promise = null;
+        }
         if (isOfThisMesh() && !keys.equals(storedKeys)) {
             storedKeys = keys;
             store();

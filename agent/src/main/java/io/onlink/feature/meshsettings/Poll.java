@@ -54,9 +54,14 @@ final class Poll {
         asked.addAll(orders.reachable(parts, Feature.TAKES_SETTINGS));
 
         // The voters are fixed now, because an ephemeral host that does not answer is soon forgotten.
+        voters = voters(parts, orders);
+    }
+
+    /** Returns the permanent hosts that take settings, as far as this host has met them. */
+    static List<HostEntry> voters(Coordinator.Parts parts, SettingsOrders orders) {
         Set<Long> ephemeral = orders.runsWith(Feature.EPHEMERAL);
-        Set<NodeName> old = tooOld();
-        voters = members().stream()
+        Set<NodeName> old = tooOld(parts, orders);
+        return members(parts).stream()
                 .filter(host -> !old.contains(host.name()))
                 .filter(host -> !ephemeral.contains(host.boot()))
                 .filter(host -> !(host.equals(parts.self().host())
@@ -121,23 +126,30 @@ final class Poll {
                 .filter(host ->
                         receipt(host).filter(one -> one.getRefusal().isEmpty()).isPresent())
                 .count();
-        if (2 * accepted > voters.size()) {
+        int known = receipts.values().stream().mapToInt(Receipt::getVoters).reduce(voters.size(), Math::max);
+        if (2 * accepted > known) {
             return Optional.empty();
         }
+        String whose = known == voters.size()
+                ? ""
+                : " that "
+                        + hostsWith(receipt -> receipt.getVoters() == known)
+                                .get(0)
+                                .name() + " knows";
         return Optional.of(
-                voters.isEmpty()
+                known == 0
                         ? "a mesh without a permanent host cannot tell whether hosts are cut off"
-                        : "only " + accepted + " of " + voters.size() + " permanent hosts answer");
+                        : "only " + accepted + " of " + known + " permanent hosts" + whose + " answer");
     }
 
     /** A host without a subnet is left out, because it gets the settings before its first peer. */
-    private List<HostEntry> members() {
+    private static List<HostEntry> members(Coordinator.Parts parts) {
         return Stream.concat(Stream.of(parts.self().host()), parts.hosts().all().stream())
                 .filter(host -> host.state() != HostEntry.State.CHOOSING)
                 .toList();
     }
 
-    private Set<NodeName> tooOld() {
+    private static Set<NodeName> tooOld(Coordinator.Parts parts, SettingsOrders orders) {
         Set<Long> current = orders.runsWith(Feature.TAKES_SETTINGS);
         return parts.hosts().all().stream()
                 .filter(host -> host.state() == HostEntry.State.ALIVE && !current.contains(host.boot()))
@@ -154,8 +166,8 @@ final class Poll {
         List<String> keys = changed.isEmpty()
                 ? List.copyOf(line.values().byKey().keySet())
                 : changed.stream().map(Setting::key).toList();
-        Set<NodeName> old = tooOld();
-        return members().stream()
+        Set<NodeName> old = tooOld(parts, orders);
+        return members(parts).stream()
                 .flatMap(host -> exemption(host, keys, old).stream())
                 .toList();
     }
@@ -194,7 +206,7 @@ final class Poll {
     /** Returns how many hosts follow the change from {@code base} to {@code line}, and why the others do not. */
     String summary(Optional<SettingsLine> base, SettingsLine line, String verb) {
         List<Exemption> all = exemptions(base, line);
-        int hosts = members().size();
+        int hosts = members(parts).size();
         return (hosts - all.size()) + " of " + hosts
                 + (hosts == 1 ? " host " + verb.replaceAll("^follow", "follows") : " hosts " + verb) + " it"
                 + all.stream()
@@ -213,7 +225,7 @@ final class Poll {
         if (!failed.isEmpty()) {
             return List.of("change " + line.serial() + " is issued, but it is not in force on " + Problem.some(failed));
         }
-        return all.size() < members().size()
+        return all.size() < members(parts).size()
                 ? List.of()
                 : List.of("change " + line.serial() + " is issued, but no host follows it");
     }

@@ -43,6 +43,7 @@ public final class SettingsOrders implements Passenger {
     private final Random random;
 
     private volatile @Nullable Contest contest;
+    private Coordinator.@Nullable Parts known;
     private boolean isTrying;
 
     private List<Advertisement> alive = List.of();
@@ -96,7 +97,9 @@ public final class SettingsOrders implements Passenger {
         if (!order.getDryRun()) {
             settings.promise(draft);
         }
-        receipt.setAttempt(nextAttempt() - 1).setSuperseded(!order.getDryRun() && settings.isOutranked(draft));
+        receipt.setVoters(known == null ? 0 : Poll.voters(known, this).size())
+                .setAttempt(nextAttempt() - 1)
+                .setSuperseded(!order.getDryRun() && settings.isOutranked(draft));
         Config before = settings.present();
         Config after = settings.with(draft);
         List<String> risks = consequences.risks().apply(before, after);
@@ -144,6 +147,7 @@ public final class SettingsOrders implements Passenger {
 
     @Override
     public void spread(Coordinator.Parts parts, List<Advertisement> heard, Set<NodeName> arrived) {
+        known = parts;
         alive = heard;
         Optional<SettingsLine> line = settings.line();
         if (line.isPresent()) {

@@ -122,7 +122,10 @@ public final class Issuer {
         SettingsLine line = state.line().orElse(null);
         if (has(values)) {
             // Without a line, only the other hosts can tell whether this host has missed the first change.
-            String error = line == null ? check(state.draft(values), new ArrayList<>()) : "";
+            // That is a dry run, because a stored draft would make the next command issue a line.
+            String error = line == null && mode != SettingsChange.Mode.FORCE
+                    ? check(state.draft(values), SettingsChange.Mode.DRY, new ArrayList<>())
+                    : "";
             if (!error.isEmpty()) {
                 throw refusal(error);
             }
@@ -138,10 +141,10 @@ public final class Issuer {
         }
         List<String> summary = new ArrayList<>();
         SettingsLine draft = state.draft(values);
-        String error = check(draft, summary);
+        String error = check(draft, mode, summary);
         if (error.contains(SettingsChange.RIVAL)) {
             draft = new SettingsLine(draft.serial(), client.state().attempt(), draft.key(), values, draft.approval());
-            error = check(draft, summary);
+            error = check(draft, mode, summary);
         }
         if (error.isEmpty() && mode != SettingsChange.Mode.DRY) {
             SettingsLine signed = draft.signed(jobs.approve(draft.statement()));
@@ -167,9 +170,8 @@ public final class Issuer {
         return new ExitException(1, error.replace("\n", "\nonlink: ").replace("onlink: Nothing", "Nothing"));
     }
 
-    private String check(SettingsLine draft, List<String> output) throws ExitException {
-        return attempt(
-                SettingsPage.check(state, draft.signed(jobs.approve(draft.draftStatement())), mode), output::add);
+    private String check(SettingsLine draft, SettingsChange.Mode how, List<String> output) throws ExitException {
+        return attempt(SettingsPage.check(state, draft.signed(jobs.approve(draft.draftStatement())), how), output::add);
     }
 
     private String attempt(String job, Consumer<String> output) throws ExitException {

@@ -233,6 +233,7 @@ public final class Orders {
                             .setPending(receipt.getPending())
                             .setOwn(texts(receipt.getOwn()))
                             .setAttempt(receipt.getAttempt())
+                            .setVoters(receipt.getVoters())
                             .build());
         }
 

@@ -207,6 +207,28 @@ class MeshSettingsTest {
     }
 
     @Test
+    void newHostCountsThePermanentHostsThatOnlyItsPeersKnow() {
+        List.of(0, 1, 2).forEach(host -> hosts.host(host).running = false);
+        hosts.mesh.run(MINUTE);
+        hosts.mesh.join(hosts.mesh.firstKey);
+        hosts.mesh.run(MINUTE);
+        assertThat(allow(5, WEB).output).contains("only 3 of 6 permanent hosts that d knows answer");
+    }
+
+    @Test
+    void draftOfAnOrphanBlocksNoChangeInItsNewMesh() {
+        List.of(WEB, "b:all", "c:all").forEach(rule -> allow(0, rule));
+        Keyring other = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(hosts.mesh.random))));
+        for (int host = 0; host < 5; host++) {
+            hosts.host(host).file = other;
+            restart(host, "");
+        }
+        ModelHost newcomer = hosts.mesh.join(other);
+        hosts.mesh.run(MINUTE);
+        assertThat(hosts.ended(hosts.set(newcomer, REQUIRE, Mode.SAFE)).status).isZero();
+    }
+
+    @Test
     void hostThatCannotStoreTheDraftOrTheLineFailsTheCommand() {
         hosts.of(hosts.host(3)).hasRoomOnDisk = false;
         hosts.of(hosts.host(3)).risks = List.of("it would cut a connection");
@@ -334,7 +356,8 @@ class MeshSettingsTest {
         assertThat(config(4).text(Setting.ALLOW)).isEqualTo(WEB);
         assertThat(hosts.of(hosts.host(4)).status()).contains("another key", "onlink set --all access=enforce");
         assertThat(hosts.of(stranger).line()).isEmpty();
-        hosts.ended(hosts.set(stranger, REQUIRE, Mode.SAFE));
+        assertThat(hosts.ended(hosts.set(stranger, REQUIRE, Mode.SAFE)).output).contains("hosts that e knows");
+        hosts.ended(hosts.set(stranger, REQUIRE, Mode.FORCE));
         assertThat(config(4).access()).isEqualTo(Config.AccessMode.OFF);
     }
 
