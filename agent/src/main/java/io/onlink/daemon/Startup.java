@@ -14,6 +14,7 @@ import io.onlink.base.thread.Resources;
 import io.onlink.core.gossip.MembershipException;
 import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.loop.NodeSettings;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Placeholder;
@@ -52,6 +53,7 @@ import io.onlink.host.preflight.ConfigFileCheck;
 import io.onlink.host.preflight.HostSetup;
 import io.onlink.linux.model.Kernel;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.observe.HostHistory;
 import java.io.IOException;
@@ -95,7 +97,8 @@ public record Startup(
         NodeStateFile state,
         Optional<AutoSubnet> autoSubnet,
         OwnEncryption encryption,
-        UnreachablePrefixes unreachable) {
+        UnreachablePrefixes unreachable,
+        List<Advertisement> lastPeers) {
     /**
      * Reads the key files and state files, and detects the node IP. If this method fails, it has added no routes,
      * except routes of type "unreachable" for peer subnets that an earlier run has stored.
@@ -153,10 +156,11 @@ public record Startup(
         platform.checkFirstStart(config, kernel, linux);
         GossipSockets.checkPort(config.bind().orElse(nodeIp), config.gossipPort());
         EspSupport esp = EspSupport.check(config, linux, nodeIp);
+        List<Advertisement> lastPeers = PeerCacheFile.read(config.stateDir());
         if (memory.facts().get(FactsFile.Fact.PUBLIC_PAIRS).isEmpty()) {
-            boolean knewPeers = !register.gone().isEmpty()
-                    || !PeerCacheFile.read(config.stateDir()).isEmpty();
-            new Upgrade(memory.facts()).firstStart(linux.dump().table().routes(), knewPeers, esp);
+            List<Route> routes = linux.dump().table().routes();
+            new Upgrade(memory.facts()).firstStart(routes, !register.gone().isEmpty() || !lastPeers.isEmpty(), esp);
+            lastPeers = Upgrade.inherit(lastPeers, routes, esp);
             // An agent of 0.8.0 turns the offload off whenever it has keys.
             esp.limitsOffload(esp.hasLeftovers());
         }
@@ -193,7 +197,8 @@ public record Startup(
                 state,
                 Optional.ofNullable(auto),
                 encryption,
-                unreachable);
+                unreachable,
+                lastPeers);
         startup.keepSeedsReachable(Set::of);
         keys.checkForDeletion(keys.keyring());
         return startup;
@@ -293,7 +298,8 @@ public record Startup(
                 state,
                 autoSubnet,
                 encryption,
-                unreachable);
+                unreachable,
+                lastPeers);
     }
 
     /**
@@ -355,13 +361,6 @@ public record Startup(
                 config.httpPortAt(links.nodeIp()),
                 publicAddress.site(),
                 nodeKey);
-        return new Node(
-                settings,
-                through,
-                carriers,
-                protections,
-                state,
-                PeerCacheFile.read(config.stateDir()),
-                new SecureRandom());
+        return new Node(settings, through, carriers, protections, state, lastPeers, new SecureRandom());
     }
 }

@@ -13,7 +13,8 @@ import java.util.List;
  * @param cluster identifies the Kubernetes cluster in which the host is a Node; 0 for none
  * @param site the node's private network and its addresses behind NAT
  * @param instances the instances of the services that the node offers
- * @param awaited the hosts with which the node only prefers encryption in public, because they have missed its upgrade
+ * @param awaited the key fingerprints of the hosts with which the node only prefers encryption in public, because they
+ *     have missed its upgrade
  */
 public record Attachment(
         List<Prefix> lans,
@@ -22,7 +23,7 @@ public record Attachment(
         int cluster,
         Site site,
         List<Instance> instances,
-        List<NodeName> awaited) {
+        List<String> awaited) {
     /** The maximum number of LANs that one node can offer to the mesh. */
     public static final int MAX_LANS = 8;
 
@@ -73,8 +74,8 @@ public record Attachment(
         return new Attachment(lans, mtu, httpPort, cluster, site, others, awaited);
     }
 
-    /** Returns a copy that names {@code hosts} as those that have missed this host's upgrade. */
-    public Attachment awaiting(List<NodeName> hosts) {
+    /** Returns a copy that names the key fingerprints of the hosts that have missed this host's upgrade. */
+    public Attachment awaiting(List<String> hosts) {
         return new Attachment(lans, mtu, httpPort, cluster, site, instances, hosts);
     }
 

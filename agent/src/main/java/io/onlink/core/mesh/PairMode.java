@@ -1,5 +1,6 @@
 package io.onlink.core.mesh;
 
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -24,11 +25,15 @@ public enum PairMode {
 
     /** Returns the mode of the two hosts that have sent these advertisements. */
     public static PairMode of(Advertisement one, Advertisement other, boolean isPublic) {
-        return wish(one, other.name(), isPublic).orStricter(wish(other, one.name(), isPublic));
+        return wish(one, other, isPublic).orStricter(wish(other, one, isPublic));
     }
 
-    private static PairMode wish(Advertisement host, NodeName peer, boolean isPublic) {
-        return isPublic && host.attachment().awaited().contains(peer) ? PREFER : wish(host.features(), isPublic);
+    private static PairMode wish(Advertisement host, Advertisement peer, boolean isPublic) {
+        List<String> awaited = host.attachment().awaited();
+        boolean isAwaited = isPublic
+                && !awaited.isEmpty()
+                && peer.key().filter(key -> awaited.contains(key.fingerprint())).isPresent();
+        return isAwaited ? PREFER : wish(host.features(), isPublic);
     }
 
     /** Returns the mode that a host with these features asks for, in a public or in a private pair. */

@@ -55,8 +55,8 @@ public final class FactsFile {
         TAKEOVER,
         /**
          * What {@code encrypt: auto} means for public pairs: {@code prefer} from an upgrade until all of them have been
-         * encrypted, and then {@code require}. The hosts that were off at that time follow, as NAME@ADDRESS. It is
-         * missing until version 0.9.0 has run on this host.
+         * encrypted, and then {@code require}. The hosts that were off at that time follow, as
+         * NAME@ADDRESS@FINGERPRINT. It is missing until version 0.9.0 has run on this host.
          */
         PUBLIC_PAIRS,
         /**

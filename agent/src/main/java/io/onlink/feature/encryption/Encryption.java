@@ -55,7 +55,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -155,16 +157,16 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
                 testPort,
                 shared,
                 closed,
-                Set.copyOf(awaited().values()));
+                awaited(Upgrade.Awaited::address).collect(Collectors.toSet()));
     }
 
-    private Map<NodeName, Ipv4> awaited() {
-        return own.upgrade().awaited(own.config());
+    private <T> Stream<T> awaited(Function<Upgrade.Awaited, T> part) {
+        return own.upgrade().awaited(own.config()).stream().map(part);
     }
 
     @Override
     public Attachment offer(Attachment attachment) {
-        return attachment.awaiting(List.copyOf(awaited().keySet()));
+        return attachment.awaiting(awaited(Upgrade.Awaited::key).toList());
     }
 
     @Override
@@ -202,7 +204,7 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
                 || (support.hasPolicies() && route.via().form() != Via.Form.GATEWAY);
         return !hidden
                 && PairMode.wish(own.features(), support.isPublic(route)) == PairMode.REQUIRE
-                && !awaited().containsValue(route.gateway());
+                && awaited(Upgrade.Awaited::address).noneMatch(route.gateway()::equals);
     }
 
     @Override

@@ -67,7 +67,8 @@ record EncryptionStatus(Config config, EspSupport support, Upgrade upgrade) {
         if (upgrade.isOpen(config)) {
             return "; since the upgrade, public pairs may use plain text until all are encrypted";
         }
-        List<NodeName> awaited = List.copyOf(upgrade.awaited(config).keySet());
+        List<NodeName> awaited =
+                upgrade.awaited(config).stream().map(Upgrade.Awaited::name).toList();
         return awaited.isEmpty()
                 ? ""
                 : "; public pairs may still use plain text with hosts that have missed the upgrade: "

@@ -80,9 +80,8 @@ public final class OwnEncryption {
         Trial running = trial;
         Config config = config();
         Set<Feature> features = wish(config, upgrade);
-        // An agent of 0.8.0 knows only this bit. With it, such a peer with "prefer" sends no plain text. A host that
-        // has missed the upgrade would store the bit, and block its pair when it is upgraded.
-        if (features.contains(Feature.REQUIRES_IN_PUBLIC) && hasOnlyPublicPairs() && !upgrade.hasReturnedHost(config)) {
+        // An agent of 0.8.0 knows only this bit. With it, such a peer with "prefer" sends no plain text.
+        if (features.contains(Feature.REQUIRES_IN_PUBLIC) && hasOnlyPublicPairs()) {
             features.add(Feature.ENCRYPT_REQUIRED);
         }
         if (running != null && running.during.equals(config) && running.endsAt - clock.getAsLong() > 0) {

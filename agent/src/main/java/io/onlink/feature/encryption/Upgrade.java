@@ -3,6 +3,8 @@ package io.onlink.feature.encryption;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.Setting;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.member.HostEntry;
@@ -11,9 +13,10 @@ import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.FactsFile.Fact;
 import io.onlink.linux.model.Route;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * ports cut nothing. The upgrade is open until all public pairs have been encrypted.
  *
  * <p>A host that is off must neither keep the upgrade open nor be cut off when it returns with 0.8.0. So the upgrade
- * ends without it, and only the pair with that host prefers encryption until it has been encrypted too.
+ * ends without it, and only the pair with that host prefers encryption until it has been encrypted too. Its node
+ * key identifies it, so a machine that takes over its name or address inherits no exception.
  */
 public final class Upgrade {
     /** At most this many hosts are awaited, which keeps the state file within its limit. */
@@ -41,7 +45,25 @@ public final class Upgrade {
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
 
     private final FactsFile facts;
-    private volatile boolean hasReturnedHost;
+
+    /**
+     * A host whose pair has not been encrypted yet, although the upgrade has ended.
+     *
+     * @param address lets a restarted agent leave the routes to the host unblocked before it hears the host
+     * @param key the fingerprint of the host's node key
+     */
+    record Awaited(NodeName name, Ipv4 address, String key) {
+        static Optional<Awaited> parse(String value) {
+            String[] words = value.split("@", 3);
+            return words.length == 3
+                    ? Optional.of(new Awaited(new NodeName(words[0]), Ipv4.parse(words[1]), words[2]))
+                    : Optional.empty();
+        }
+
+        String text() {
+            return name + "@" + address + "@" + key;
+        }
+    }
 
     public Upgrade(FactsFile facts) {
         this.facts = facts;
@@ -53,12 +75,37 @@ public final class Upgrade {
      */
     public void firstStart(List<Route> routes, boolean knewPeers, EspSupport esp) {
         boolean upgraded = facts.get(Fact.CARD).isEmpty()
-                ? !esp.hasLeftovers()
-                        && routes.stream()
-                                .anyMatch(route ->
-                                        esp.isPublic(route) && !route.via().isWireGuard())
+                ? plainGateways(routes, esp).findAny().isPresent()
                 : knewPeers || !routes.isEmpty();
         store(upgraded ? OPEN : ENDED, Stream.of());
+    }
+
+    /** Returns the next hops to which this host already sends plain text on a public path. */
+    private static Stream<Ipv4> plainGateways(List<Route> routes, EspSupport esp) {
+        return routes.stream()
+                .filter(route -> !esp.hasLeftovers()
+                        && esp.isPublic(route)
+                        && !route.via().isWireGuard())
+                .map(Route::gateway);
+    }
+
+    /**
+     * Corrects the peers that an agent of 0.8.0 has stored. It kept a newer peer's demand for encryption, but not the
+     * exception for this host. So a pair that carries plain text goes on until the peer's real wish is heard.
+     */
+    public static List<Advertisement> inherit(List<Advertisement> stored, List<Route> routes, EspSupport esp) {
+        Set<Ipv4> plain = plainGateways(routes, esp).collect(Collectors.toSet());
+        return stored.stream()
+                .map(peer -> plain.contains(peer.nodeIp()) ? withoutDemand(peer) : peer)
+                .toList();
+    }
+
+    private static Advertisement withoutDemand(Advertisement peer) {
+        Set<Feature> features = new HashSet<>(peer.features());
+        if (features.remove(Feature.ENCRYPT_REQUIRED)) {
+            features.add(Feature.PREFERS_ENCRYPTION);
+        }
+        return peer.featuring(features);
     }
 
     /** Returns whether a host with these settings only prefers encryption for its public pairs. */
@@ -70,33 +117,19 @@ public final class Upgrade {
         return config.encrypt() == Config.Encrypt.AUTO && !config.isSet(Setting.ENCRYPT);
     }
 
-    /**
-     * Returns the hosts whose pairs have not been encrypted yet, although the upgrade has ended. Their addresses let a
-     * restarted agent leave the routes to them unblocked before it hears them.
-     */
-    Map<NodeName, Ipv4> awaited(Config config) {
-        return hasDefault(config) ? stored() : Map.of();
+    List<Awaited> awaited(Config config) {
+        return hasDefault(config) ? stored() : List.of();
     }
 
-    private Map<NodeName, Ipv4> stored() {
-        Map<NodeName, Ipv4> hosts = new LinkedHashMap<>();
-        facts.get(Fact.PUBLIC_PAIRS, Upgrade::parseHost).forEach(hosts::putAll);
-        return hosts;
-    }
-
-    /** Returns whether an awaited host is back, and its pair is not encrypted yet. */
-    boolean hasReturnedHost(Config config) {
-        return hasReturnedHost && hasDefault(config);
-    }
-
-    private static Map<NodeName, Ipv4> parseHost(String value) {
-        String[] words = value.split("@", 2);
-        return words.length == 2 ? Map.of(new NodeName(words[0]), Ipv4.parse(words[1])) : Map.of();
+    private List<Awaited> stored() {
+        return facts.get(Fact.PUBLIC_PAIRS, Awaited::parse).stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Ends the upgrade for good, also for the hosts that are off. */
     synchronized void end() {
-        hasReturnedHost = false;
+
         store(ENDED, Stream.of());
     }
 
@@ -119,33 +152,32 @@ public final class Upgrade {
             end();
         }
         boolean isOpen = isOpen(config);
-        Map<NodeName, Ipv4> awaited = stored();
+        Set<String> awaited = stored().stream().map(Awaited::key).collect(Collectors.toSet());
         if (!isOpen && awaited.isEmpty()) {
             return false;
         }
-        List<Peer> unready = peers.stream()
+        Map<NodeName, Ipv4> unready = peers.stream()
                 .filter(peer -> peer.isPublic() && !isReady.test(peer))
-                .toList();
+                .collect(Collectors.toMap(Peer::name, Peer::nodeIp));
         if (isOpen && !unready.isEmpty()) {
             return false;
         }
-        // The hosts that are back come first, because an advertisement names only a few.
-        Map<NodeName, Ipv4> pending = new LinkedHashMap<>();
-        unready.forEach(peer -> pending.put(peer.name(), peer.nodeIp()));
         Set<NodeName> routed = peers.stream().map(Peer::name).collect(Collectors.toSet());
-        members.get().stream()
+        // The hosts that are back come first, because an advertisement names only a few.
+        Stream<Awaited> pending = members.get().stream()
                 .map(HostEntry::node)
-                .filter(host -> !routed.contains(host.name()))
-                .sorted(Comparator.comparing(KnownNode::name))
-                .forEach(host -> pending.put(host.name(), host.nodeIp()));
-        pending.keySet().removeIf(name -> !isOpen && !awaited.containsKey(name));
-        boolean hadReturnedHost = hasReturnedHost;
-        hasReturnedHost = pending.keySet().stream().anyMatch(routed::contains);
+                .filter(host -> unready.containsKey(host.name()) || !routed.contains(host.name()))
+                .sorted(Comparator.comparing((KnownNode host) -> !routed.contains(host.name()))
+                        .thenComparing(KnownNode::name))
+                .flatMap(host -> host.key().stream()
+                        .map(key -> new Awaited(
+                                host.name(), unready.getOrDefault(host.name(), host.nodeIp()), key.fingerprint())))
+                .filter(host -> isOpen || awaited.contains(host.key()));
         List<String> before = facts.get(Fact.PUBLIC_PAIRS);
-        store(ENDED, pending.entrySet().stream().map(host -> host.getKey() + "@" + host.getValue()));
+        store(ENDED, pending.map(Awaited::text));
         if (isOpen) {
             LOG.info("no public pair is unencrypted; from now on, this host requires encryption for such pairs");
         }
-        return hadReturnedHost != hasReturnedHost || !before.equals(facts.get(Fact.PUBLIC_PAIRS));
+        return !before.equals(facts.get(Fact.PUBLIC_PAIRS));
     }
 }

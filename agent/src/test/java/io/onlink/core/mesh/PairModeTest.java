@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Ipv4;
+import io.onlink.base.key.NodeKey;
 import io.onlink.core.gossip.wire.AdvertisementCodec;
 import io.onlink.feature.encryption.OwnEncryption;
 import java.util.List;
@@ -64,14 +65,18 @@ class PairModeTest {
     @Test
     void onlyThePairWithAnAwaitedHostPrefersEncryption() {
         Advertisement auto = host("198.51.100.1", OwnEncryption.wish(Config.Encrypt.AUTO));
-        Advertisement upgrading = host("198.51.100.2", Set.of(Feature.PLAIN_IN_PRIVATE, Feature.PREFERS_ENCRYPTION));
-        Advertisement awaitsIt = auto.attached(auto.attachment().awaiting(List.of(upgrading.name())));
-        Advertisement awaitsAnother = auto.attached(auto.attachment().awaiting(List.of(new NodeName("other"))));
-        assertThat(List.of(mode(awaitsIt, upgrading), mode(upgrading, awaitsIt), mode(awaitsIt, awaitsIt)))
+        Advertisement successor = host("198.51.100.2", Set.of(Feature.PLAIN_IN_PRIVATE, Feature.PREFERS_ENCRYPTION));
+        NodeKey key = new NodeKey(new byte[NodeKey.BYTES]);
+        Advertisement upgrading = successor.identified(new Identity(key, 0, Ipv4.ANY));
+        Advertisement awaitsIt = auto.attached(auto.attachment().awaiting(List.of(key.fingerprint())));
+        Advertisement awaitsAnother = auto.attached(auto.attachment().awaiting(List.of("f".repeat(30))));
+        Advertisement awaitedToo = awaitsIt.identified(new Identity(key, 0, Ipv4.ANY));
+        assertThat(List.of(mode(awaitsIt, upgrading), mode(upgrading, awaitsIt), mode(awaitedToo, awaitedToo)))
                 .containsOnly(PairMode.PREFER);
         assertThat(List.of(
                         mode(awaitsAnother, upgrading),
                         mode(upgrading, awaitsAnother),
+                        mode(awaitsIt, successor),
                         mode(awaitsIt, auto),
                         mode(auto, awaitsIt)))
                 .containsOnly(PairMode.REQUIRE);

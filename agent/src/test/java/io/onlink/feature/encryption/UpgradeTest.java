@@ -7,6 +7,11 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.key.NodeKey;
+import io.onlink.base.key.Sha256;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.Claims;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.PairMode;
 import io.onlink.core.mesh.Peer;
@@ -19,6 +24,7 @@ import io.onlink.core.state.StateDirectory;
 import io.onlink.linux.model.Device;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.model.Via;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +43,10 @@ class UpgradeTest {
     private Path directory;
 
     private Ipv4 address = PUBLIC;
-    private boolean hasReturnedHost;
+
+    /** The hosts whose names have passed to another machine. */
+    private String replaced = "";
+
     private List<String> flags = List.of("--node-name=a", "--subnet=10.42.1.0/24");
 
     /** Each call reads the file again, as a restart does. */
@@ -46,7 +55,9 @@ class UpgradeTest {
     }
 
     private String stored() {
-        return String.join(" ", facts().get(Fact.PUBLIC_PAIRS)).replace("@" + PUBLIC, "");
+        return String.join(" ", facts().get(Fact.PUBLIC_PAIRS))
+                .replaceAll("@\\p{XDigit}{30}", "")
+                .replace("@" + PUBLIC, "");
     }
 
     private String firstStart(boolean hasPolicies, Route... routes) {
@@ -76,17 +87,21 @@ class UpgradeTest {
                         PairMode.PREFER))
                 .toList();
         List<HostEntry> members = names(encrypted + unencrypted + off)
-                .map(name -> new KnownNode(name, PUBLIC, Optional.empty(), KnownNode.Granted.OWN_KEY, 0))
+                .map(name -> new KnownNode(name, PUBLIC, Optional.of(key(name.text())), KnownNode.Granted.OWN_KEY, 0))
                 .map(node -> new HostEntry(node, HostEntry.State.SILENT, 0))
                 .toList();
         Config config = FreshHost.reader().read(flags, Map.of());
-        Upgrade run = new Upgrade(facts());
-        run.follow(config, peers, peer -> encrypted.contains(peer.name().text()), () -> members);
-        hasReturnedHost = run.hasReturnedHost(config);
+        new Upgrade(facts())
+                .follow(config, peers, peer -> encrypted.contains(peer.name().text()), () -> members);
+
         return stored();
     }
 
-    private Map<NodeName, Ipv4> awaited() throws ConfigException {
+    private NodeKey key(String host) {
+        return new NodeKey(Sha256.of((host + replaced.contains(host)).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private List<Upgrade.Awaited> awaited() throws ConfigException {
         return new Upgrade(facts()).awaited(FreshHost.reader().read(flags, Map.of()));
     }
 
@@ -131,7 +146,9 @@ class UpgradeTest {
         address = Ipv4.parse("198.51.100.9");
         assertThat(follow("", "bd", "c")).isEqualTo("require d@198.51.100.9 c");
         assertThat(awaited())
-                .containsExactly(Map.entry(new NodeName("d"), address), Map.entry(new NodeName("c"), PUBLIC));
+                .containsExactly(
+                        new Upgrade.Awaited(new NodeName("d"), address, key("d").fingerprint()),
+                        new Upgrade.Awaited(new NodeName("c"), PUBLIC, key("c").fingerprint()));
     }
 
     @Test
@@ -151,14 +168,28 @@ class UpgradeTest {
     }
 
     @Test
-    void onlyAHostThatIsBackAndUnencryptedCountsAsReturned() throws Exception {
+    void machineThatTakesTheNameOfAnAwaitedHostIsNotAwaited() throws Exception {
         upgrade();
         follow("b", "", "cd");
-        assertThat(hasReturnedHost).isFalse();
-        follow("b", "c", "d");
-        assertThat(hasReturnedHost).isTrue();
-        follow("c", "b", "d");
-        assertThat(hasReturnedHost).isFalse();
+        replaced = "c";
+        assertThat(follow("b", "cd", "")).isEqualTo("require d");
+    }
+
+    @Test
+    void storedDemandForEncryptionIsDroppedOnlyWherePlainTextFlowsAlready() {
+        Advertisement peer =
+                Claims.one("b " + PUBLIC + " " + SUBNET).featuring(Set.of(Feature.ENCRYPT, Feature.ENCRYPT_REQUIRED));
+        Route plain = Route.plain(SUBNET, PUBLIC);
+        Route onWireGuard = new Route(SUBNET, PUBLIC, 0, 0, true, Via.peerLink(Device.WIREGUARD_LINK), false);
+        assertThat(inherited(peer, false, plain)).isEqualTo(PairMode.PREFER);
+        assertThat(List.of(inherited(peer, true, plain), inherited(peer, false, onWireGuard), inherited(peer, false)))
+                .containsOnly(PairMode.REQUIRE);
+    }
+
+    private static PairMode inherited(Advertisement peer, boolean hasPolicies, Route... routes) {
+        EspSupport esp = new EspSupport(Ipv4.parse("10.0.0.1"), true, hasPolicies, Optional::empty);
+        return PairMode.wish(
+                Upgrade.inherit(List.of(peer), List.of(routes), esp).get(0).features(), true);
     }
 
     @Test

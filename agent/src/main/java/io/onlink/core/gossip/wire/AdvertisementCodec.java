@@ -22,6 +22,7 @@ import io.onlink.core.mesh.Run;
 import io.onlink.core.mesh.Site;
 import io.onlink.core.mesh.grant.GrantToken;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,8 +85,8 @@ public final class AdvertisementCodec {
         // A peer that is left out asks for the stricter mode, so no pair becomes readable by that.
         advertisement.attachment().awaited().stream()
                 .limit(MAX_AWAITED)
-                .map(NodeName::text)
-                .takeWhile(name -> message.clone().addAwaited(name).build().getSerializedSize() <= room)
+                .map(ByteString::fromHex)
+                .takeWhile(key -> message.clone().addAwaited(key).build().getSerializedSize() <= room)
                 .forEach(message::addAwaited);
         byte[] bytes = message.build().toByteArray();
         if (bytes.length <= room) {
@@ -215,7 +216,7 @@ public final class AdvertisementCodec {
                                 site(message),
                                 InstanceCodec.decode(message, subnets),
                                 message.getAwaitedList().stream()
-                                        .map(NodeName::new)
+                                        .map(key -> HexFormat.of().formatHex(key.toByteArray()))
                                         .toList())));
     }
 

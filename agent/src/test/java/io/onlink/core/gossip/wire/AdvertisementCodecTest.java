@@ -95,15 +95,15 @@ class AdvertisementCodecTest {
 
     @Test
     void awaitedHostsTakeOnlyTheRoomThatIsLeft() {
-        List<NodeName> hosts = IntStream.range(100, 300)
-                .mapToObj(n -> new NodeName("h".repeat(60) + n))
-                .toList();
+        List<String> hosts =
+                IntStream.range(100, 300).mapToObj(n -> "f".repeat(27) + n).toList();
+        GrantToken grant = GrantToken.of(new byte[200]);
         for (int subnets = 1; subnets <= Advertisement.MAX_SUBNETS; subnets++) {
             Advertisement alone = largest(
                     IntStream.range(0, subnets)
                             .mapToObj(n -> Prefix.parse("10.42." + n + ".0/24"))
                             .toList(),
-                    GrantToken.NONE);
+                    grant);
             Advertisement heard = AdvertisementCodec.decode(
                     AdvertisementCodec.encode(alone.attached(alone.attachment().awaiting(hosts))));
             int count = heard.attachment().awaited().size();
