@@ -54,4 +54,9 @@ public record Run(long boot, long generation, int gossipPort, String version, Op
     private long revision() {
         return identity.map(Identity::revision).orElse(0L);
     }
+
+    /** Returns whether the agent is of release 0.8, which has one wish for encryption for all its peers. */
+    public boolean isOfRelease08() {
+        return version.startsWith("0.8.");
+    }
 }

@@ -91,7 +91,7 @@ public final class PeerCacheFile {
         if (!features.containsAll(List.of(Feature.BASELINE, Feature.ENCRYPT))
                 || features.contains(Feature.PLAIN_IN_PRIVATE)
                 || features.contains(Feature.PREFERS_ENCRYPTION)
-                || advert.run().version().startsWith("0.8.")) {
+                || advert.run().isOfRelease08()) {
             return advert;
         }
         Set<Feature> all = new HashSet<>(features);

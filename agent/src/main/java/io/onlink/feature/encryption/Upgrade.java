@@ -46,6 +46,9 @@ public final class Upgrade {
 
     private final FactsFile facts;
 
+    /** The hosts whose pairs this run has seen encrypted. They need no exception if they are off at the end. */
+    private final Set<NodeName> encrypted = new HashSet<>();
+
     /**
      * A host whose pair has not been encrypted yet, although the upgrade has ended.
      *
@@ -102,7 +105,7 @@ public final class Upgrade {
 
     private static Advertisement withoutDemand(Advertisement peer) {
         Set<Feature> features = new HashSet<>(peer.features());
-        if (features.remove(Feature.ENCRYPT_REQUIRED)) {
+        if (!peer.run().isOfRelease08() && features.remove(Feature.ENCRYPT_REQUIRED)) {
             features.add(Feature.PREFERS_ENCRYPTION);
         }
         return peer.featuring(features);
@@ -159,7 +162,11 @@ public final class Upgrade {
         Map<NodeName, Ipv4> unready = peers.stream()
                 .filter(peer -> peer.isPublic() && !isReady.test(peer))
                 .collect(Collectors.toMap(Peer::name, Peer::nodeIp));
-        if (isOpen && !unready.isEmpty()) {
+        peers.stream()
+                .filter(peer -> isOpen && peer.isPublic() && !unready.containsKey(peer.name()))
+                .forEach(peer -> encrypted.add(peer.name()));
+        // A pair that requires encryption anyway has no traffic that the end of the upgrade could cut.
+        if (isOpen && peers.stream().anyMatch(peer -> unready.containsKey(peer.name()) && !peer.requiresEncryption())) {
             return false;
         }
         Set<NodeName> routed = peers.stream().map(Peer::name).collect(Collectors.toSet());
@@ -172,7 +179,7 @@ public final class Upgrade {
                 .flatMap(host -> host.key().stream()
                         .map(key -> new Awaited(
                                 host.name(), unready.getOrDefault(host.name(), host.nodeIp()), key.fingerprint())))
-                .filter(host -> isOpen || awaited.contains(host.key()));
+                .filter(host -> isOpen ? !encrypted.contains(host.name()) : awaited.contains(host.key()));
         List<String> before = facts.get(Fact.PUBLIC_PAIRS);
         store(ENDED, pending.map(Awaited::text));
         if (isOpen) {

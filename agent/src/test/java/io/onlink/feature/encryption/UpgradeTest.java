@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,11 @@ class UpgradeTest {
 
     /** The hosts whose names have passed to another machine. */
     private String replaced = "";
+
+    private PairMode mode = PairMode.PREFER;
+
+    /** While this is null, the agent restarts before each step. */
+    private @Nullable Upgrade running;
 
     private List<String> flags = List.of("--node-name=a", "--subnet=10.42.1.0/24");
 
@@ -74,24 +80,15 @@ class UpgradeTest {
     /** Each letter is a public host. Returns what is stored afterwards. */
     private String follow(String encrypted, String unencrypted, String off) throws ConfigException {
         List<Peer> peers = names(encrypted + unencrypted)
-                .map(name -> new Peer(
-                        name,
-                        address,
-                        List.of(SUBNET),
-                        0,
-                        Set.of(),
-                        0,
-                        List.of(),
-                        SharedNat.NONE,
-                        true,
-                        PairMode.PREFER))
+                .map(name ->
+                        new Peer(name, address, List.of(SUBNET), 0, Set.of(), 0, List.of(), SharedNat.NONE, true, mode))
                 .toList();
         List<HostEntry> members = names(encrypted + unencrypted + off)
                 .map(name -> new KnownNode(name, PUBLIC, Optional.of(key(name.text())), KnownNode.Granted.OWN_KEY, 0))
                 .map(node -> new HostEntry(node, HostEntry.State.SILENT, 0))
                 .toList();
         Config config = FreshHost.reader().read(flags, Map.of());
-        new Upgrade(facts())
+        (running == null ? new Upgrade(facts()) : running)
                 .follow(config, peers, peer -> encrypted.contains(peer.name().text()), () -> members);
 
         return stored();
@@ -157,6 +154,21 @@ class UpgradeTest {
         follow("b", "", "c");
         follow("", "c", "b");
         assertThat(follow("c", "", "b")).isEqualTo("require");
+    }
+
+    @Test
+    void hostWhosePairHasBeenEncryptedIsNotAwaited() throws Exception {
+        upgrade();
+        running = new Upgrade(facts());
+        follow("d", "b", "c");
+        assertThat(follow("b", "", "cd")).isEqualTo("require c");
+    }
+
+    @Test
+    void blockedPairThatRequiresEncryptionDoesNotKeepTheUpgradeOpen() throws Exception {
+        upgrade();
+        mode = PairMode.REQUIRE;
+        assertThat(follow("b", "n", "")).isEqualTo("require n");
     }
 
     @Test
