@@ -63,7 +63,9 @@ public enum Code {
     STATE_DIR(Doctor.PASSES, "", "the state directory cannot be written"),
     SETTINGS_EDITED(Doctor.PASSES, "", "the settings or `authority.pub` were edited after the agent's start"),
     MESH_SETTINGS(
-            Doctor.PASSES, "", "a value of `onlink set --all` is not in force on some host, or has to be issued again"),
+            Doctor.PASSES,
+            "",
+            "a value of `onlink set --all` is not in force on some host, was lost, or has to be issued again"),
     GRANT(Doctor.PASSES, "", "this host's grant lacks a LAN or an IPv6 subnet"),
     TOKEN(Doctor.PASSES, "", "a join token expires within a week, or does not work"),
     NAMES(Doctor.PASSES, "", "`/etc/hosts` does not have the present names of the hosts"),

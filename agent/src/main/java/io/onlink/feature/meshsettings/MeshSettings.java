@@ -18,7 +18,6 @@ import io.onlink.extension.Subsystem;
 import io.onlink.feature.grants.Authority;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -36,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A line is an <em>orphan</em> if this host has none of the mesh keys left with which it stored the line, or if its
  * authority has not signed the line. An orphan stays in force, is not passed on, and gives way to any valid line.
+ *
+ * <p>Parts of a mesh that do not know of each other can each make a change. A line that gives way to one whose issuer did not know
+ * it is <em>lost</em>. That is an error until a later line accounts for it.
  */
 public final class MeshSettings implements Subsystem, Gate {
     private final LiveConfig settings;
@@ -50,6 +52,7 @@ public final class MeshSettings implements Subsystem, Gate {
     /** The newest draft that this host has checked. */
     private @Nullable SettingsLine promise;
 
+    private @Nullable SettingsLine lost;
     private boolean isSigned;
 
     private boolean waiting;
@@ -76,8 +79,15 @@ public final class MeshSettings implements Subsystem, Gate {
             storedKeys = List.of(file.last().get(1).split(" ", -1));
             enforce(line);
         });
-        promise = file.last().size() > 2 ? SettingsLine.read(file.last().get(2)).orElse(null) : null;
+        promise = storedLine(2);
+        lost = storedLine(3);
         keysChanged(keys);
+    }
+
+    private @Nullable SettingsLine storedLine(int index) {
+        return file.last().size() > index
+                ? SettingsLine.read(file.last().get(index)).orElse(null)
+                : null;
     }
 
     /** Returns the line among the lines of the state file {@code settings}. */
@@ -113,11 +123,12 @@ public final class MeshSettings implements Subsystem, Gate {
     }
 
     private void store() {
-        List<String> lines = new ArrayList<>(List.of(SettingsLine.text(inForce()), String.join(" ", storedKeys)));
-        if (promise != null) {
-            lines.add(promise.toString());
-        }
-        file.keep().accept(lines);
+        file.keep()
+                .accept(List.of(
+                        SettingsLine.text(inForce()),
+                        String.join(" ", storedKeys),
+                        SettingsLine.text(Optional.ofNullable(promise)),
+                        SettingsLine.text(lost())));
     }
 
     /** Remembers a draft for the next line, also across a restart, unless this host has checked a newer one. */
@@ -158,6 +169,16 @@ public final class MeshSettings implements Subsystem, Gate {
         return Optional.ofNullable(inForce);
     }
 
+    synchronized Optional<SettingsLine> lost() {
+        return Optional.ofNullable(lost);
+    }
+
+    /** Describes to a user what the line {@code loser} loses to {@code winner}. */
+    static String loss(SettingsLine loser, SettingsLine winner) {
+        return "change " + loser.serial() + " of the mesh's settings gives way to a competing change: "
+                + loser.values().readable().changesTo(winner.values().readable());
+    }
+
     synchronized boolean isWaiting() {
         return waiting && inForce == null;
     }
@@ -180,8 +201,10 @@ public final class MeshSettings implements Subsystem, Gate {
             return;
         }
         MeshValues before = inForce().map(SettingsLine::values).orElse(MeshValues.NONE);
-        boolean displaces =
-                line().filter(own -> own.serial() == offered.serial()).isPresent();
+        boolean displaces = inForce != null && !offered.accountsFor(inForce);
+        lost = displaces
+                ? inForce
+                : lost().filter(line -> !offered.accountsFor(line)).orElse(null);
         // The numbers of another mesh say nothing about the drafts of this one.
         promise = offered.serial() < nextSerial() - 1 ? null : promise;
         enforce(offered);
@@ -191,7 +214,7 @@ public final class MeshSettings implements Subsystem, Gate {
                 HistoryEvent.What.MESH_SETTINGS,
                 from.text(),
                 "change " + offered.serial() + " of the mesh's settings"
-                        + (displaces ? " replaces another with that number" : "") + ", received from " + from + ": "
+                        + (displaces ? " replaces a competing change" : "") + ", received from " + from + ": "
                         + before.readable().changesTo(offered.values().readable()),
                 Map.of("serial", Long.toString(offered.serial())));
         passSoon.run();
@@ -289,6 +312,13 @@ public final class MeshSettings implements Subsystem, Gate {
         if (waiting) {
             to.problem(
                     Code.STARTING.error("this host admits no new peer until a member has sent it the mesh's settings"));
+        }
+        if (lost != null && inForce != null) {
+            to.problem(
+                    Code.MESH_SETTINGS
+                            .error(loss(lost, inForce))
+                            .advise(
+                                    "make that change again with 'onlink set --all', or repeat a present value to accept the loss"));
         }
         if (inForce == null || inForce.values().equals(MeshValues.NONE)) {
             return;

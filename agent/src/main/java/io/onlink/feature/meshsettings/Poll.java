@@ -120,14 +120,17 @@ final class Poll {
                 .toList();
     }
 
-    /** Says so if at most half of the voters have accepted the order. */
+    /**
+     * Says so if at most half of the voters have accepted the order. Without a voter, a partition looks like a scale-in, so a
+     * competing change is only reported afterwards.
+     */
     Optional<String> minority() {
         long accepted = voters.stream()
                 .filter(host ->
                         receipt(host).filter(one -> one.getRefusal().isEmpty()).isPresent())
                 .count();
         int known = receipts.values().stream().mapToInt(Receipt::getVoters).reduce(voters.size(), Math::max);
-        if (2 * accepted > known) {
+        if (2 * accepted > known || known == 0) {
             return Optional.empty();
         }
         String whose = known == voters.size()
@@ -136,10 +139,7 @@ final class Poll {
                         + hostsWith(receipt -> receipt.getVoters() == known)
                                 .get(0)
                                 .name() + " knows";
-        return Optional.of(
-                known == 0
-                        ? "a mesh without a permanent host cannot tell whether hosts are cut off"
-                        : "only " + accepted + " of " + known + " permanent hosts" + whose + " answer");
+        return Optional.of("only " + accepted + " of " + known + " permanent hosts" + whose + " answer");
     }
 
     /** A host without a subnet is left out, because it gets the settings before its first peer. */

@@ -51,7 +51,12 @@ public final class SettingsChange {
     SettingsState state() {
         synchronized (settings) {
             return new SettingsState(
-                    settings.inForce(), kind(), settings.nextSerial(), orders.nextAttempt(), settings.meshKey());
+                    settings.inForce(),
+                    kind(),
+                    settings.nextSerial(),
+                    orders.nextAttempt(),
+                    settings.meshKey(),
+                    orders.reportedLosses());
         }
     }
 
@@ -86,7 +91,7 @@ public final class SettingsChange {
             Optional<String> objection = settings.line().equals(base)
                     ? objection(poll, mode)
                     : Optional.of(OVERTAKEN + "; run the command again" + UNCHANGED);
-            if (objection.isEmpty()) {
+            if (objection.isEmpty() && (mode == Mode.FORCE || losses(poll).isEmpty())) {
                 checked = new Checked(base, draft.unsigned(), mode);
                 if (mode == Mode.DRY) {
                     out.say(poll.summary(base, draft, "would follow"));
@@ -99,7 +104,7 @@ public final class SettingsChange {
             if (mode != Mode.DRY && draft.values().has(Setting.ENCRYPT)) {
                 new Poll(parts, orders, BETWEEN_CHECKS).ask(order.setDryRun(true), any -> {});
             }
-            out.fail(objection.get());
+            out.fail(losses(poll) + objection.orElse(UNCHANGED.strip()));
         });
     }
 
@@ -116,6 +121,7 @@ public final class SettingsChange {
         }
         poll.minority()
                 .ifPresent(text -> risks.add(text + ", so the others may have a change that this one would replace"));
+
         return risks.isEmpty()
                 ? Optional.empty()
                 : Optional.of(shown(risks) + UNCHANGED + " To make the change anyway, add --force.");
@@ -135,9 +141,9 @@ public final class SettingsChange {
         Poll poll = new Poll(parts, orders, BETWEEN_POLLS);
         poll.ask(SettingsOrders.order(Order.Step.SETTINGS, Optional.of(line)), receipts -> {
             boolean rival = !poll.hostsWith(Receipt::getSuperseded).isEmpty();
-            orders.learn(List.of(), rival);
+            orders.learn(receipts.values(), rival);
             if (poll.refusesHere()) {
-                out.fail(shown(poll.lines(Receipt::getRefusal)) + UNCHANGED);
+                out.fail(losses(poll) + shown(poll.lines(Receipt::getRefusal)) + UNCHANGED);
                 return;
             }
             out.say(poll.summary(base, line, "follow"));
@@ -145,17 +151,24 @@ public final class SettingsChange {
             if (rival || !settings.line().equals(Optional.of(line))) {
                 failures.add("another change at the same time may replace this one; run the command again");
             }
+
             if (mode != Mode.FORCE) {
                 poll.minority()
                         .ifPresent(text ->
                                 failures.add(text + ", so another change may replace this one; run the command again"));
             }
-            if (failures.isEmpty()) {
+            if (failures.isEmpty() && losses(poll).isEmpty()) {
                 out.end();
             } else {
-                out.fail(String.join("\n", failures));
+                out.fail((losses(poll) + String.join("\n", failures)).strip());
             }
         });
+    }
+
+    /** Every failure begins with this text, because the next command accounts for these losses without showing them. */
+    private static String losses(Poll poll) {
+        List<String> losses = poll.lines(Receipt::getLoss);
+        return losses.isEmpty() ? "" : shown(losses) + "\nto go on from the present values, run the command again\n";
     }
 
     private static String shown(List<String> lines) {

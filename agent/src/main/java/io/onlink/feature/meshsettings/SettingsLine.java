@@ -2,7 +2,9 @@ package io.onlink.feature.meshsettings;
 
 import io.onlink.base.config.Config;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.state.FactsFile;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,22 +15,34 @@ import java.util.regex.Pattern;
  * @param serial counts the changes from 1
  * @param attempt counts the drafts for this serial from 1, so that a draft outranks the refused ones before it
  * @param key the fingerprint of the mesh key with which the issuer encrypted
+ * @param past the {@link #id}s of the lines that the issuer knew to come before this one, the newest first
  * @param approval the authority's signature of the {@link #statement}, or "-"
  */
-public record SettingsLine(long serial, int attempt, String key, MeshValues values, String approval) {
+public record SettingsLine(
+        long serial, int attempt, String key, List<String> past, MeshValues values, String approval) {
     public static final long MAX_SERIAL = 1L << 62;
     static final int MAX_ATTEMPT = 999_999_999;
 
     /** A serial above this one counts only until the mesh key changes, so that a removal ends a blockade. */
     private static final long LASTING = 1L << 32;
 
-    private static final Pattern LINE =
-            Pattern.compile("settings ([0-9]{1,19}) ([0-9]{1,9}) ([0-9a-f]{8}) ([ -~]{1,32768}) (-|[0-9a-f]{128})");
+    /** A line lists at most this many earlier lines. */
+    private static final int MAX_PAST = 200;
+
+    static final String ID = "[0-9a-f]{8}";
+
+    private static final Pattern LINE = Pattern.compile("settings ([0-9]{1,19}) ([0-9]{1,9}) ([0-9a-f]{8})"
+            + " (-|[0-9a-f,]{8,1800}) ([ -~]{1,32768}) (-|[0-9a-f]{128})");
 
     public SettingsLine {
         if (serial < 1 || serial > MAX_SERIAL) {
             throw new IllegalArgumentException("the serial is out of range");
         }
+        past = past.stream()
+                .filter(id -> id.matches(ID))
+                .distinct()
+                .limit(MAX_PAST)
+                .toList();
     }
 
     /** Reads what {@link #toString} has written, and throws an {@link IllegalArgumentException} for any other text. */
@@ -41,8 +55,9 @@ public record SettingsLine(long serial, int attempt, String key, MeshValues valu
                 Long.parseLong(parts.group(1)),
                 Integer.parseInt(parts.group(2)),
                 parts.group(3),
-                MeshValues.parse(parts.group(4)),
-                parts.group(5));
+                List.of(parts.group(4).split(",", -1)),
+                MeshValues.parse(parts.group(5)),
+                parts.group(6));
         // Another spelling could grow beyond the limit when it is passed on, and nobody could read it then.
         if (!line.toString().equals(text)) {
             throw new IllegalArgumentException("this line of settings is not in its canonical form");
@@ -64,6 +79,25 @@ public record SettingsLine(long serial, int attempt, String key, MeshValues valu
         return line.map(SettingsLine::toString).orElse(KnownNode.NONE);
     }
 
+    /** Returns the IDs as one word. */
+    static String text(List<String> ids) {
+        return ids.isEmpty() ? KnownNode.NONE : String.join(",", ids);
+    }
+
+    String id() {
+        return FactsFile.hash(statement()).substring(0, 8);
+    }
+
+    /**
+     * Returns whether nobody has to be told that this line replaces the other one: its issuer knew the other line, or the
+     * values are equal. A line from before the start of a full {@link #past} is assumed to be known.
+     */
+    boolean accountsFor(SettingsLine other) {
+        return values.equals(other.values)
+                || past.contains(other.id())
+                || (past.size() == MAX_PAST && serial - other.serial > MAX_PAST / 2);
+    }
+
     /** Returns the serial that counts on a host that encrypts with this mesh key. */
     long rank(String meshKey) {
         return key.equals(meshKey) ? serial : Math.min(serial, LASTING);
@@ -80,7 +114,7 @@ public record SettingsLine(long serial, int attempt, String key, MeshValues valu
 
     /** Returns the text that the authority signs to issue this line. */
     public String statement() {
-        return "settings " + serial + " " + attempt + " " + key + " " + values;
+        return "settings " + serial + " " + attempt + " " + key + " " + text(past) + " " + values;
     }
 
     /** Returns the text that the authority signs to try this line. No host stores a line with that signature. */
@@ -89,7 +123,7 @@ public record SettingsLine(long serial, int attempt, String key, MeshValues valu
     }
 
     public SettingsLine signed(String signature) {
-        return new SettingsLine(serial, attempt, key, values, signature);
+        return new SettingsLine(serial, attempt, key, past, values, signature);
     }
 
     SettingsLine unsigned() {

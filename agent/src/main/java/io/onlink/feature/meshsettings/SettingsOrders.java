@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,9 @@ public final class SettingsOrders implements Passenger {
     /** A host without the settings asks this many members at a time. */
     private static final int ASKED = 3;
 
+    /** One command reports at most this many lost lines. */
+    private static final int MAX_LOST = 8;
+
     final MeshSettings settings;
     private final Consequences consequences;
     private final Ring ring;
@@ -50,8 +54,8 @@ public final class SettingsOrders implements Passenger {
     private String toldOf = "";
     private int asking;
 
-    /** What other hosts have reported while this host had {@code line}: their newest attempt, and a rival draft. */
-    private record Contest(Optional<SettingsLine> line, int attempt, boolean hasRival) {}
+    /** What other hosts have reported while this host had {@code line}: their newest attempt, a rival draft, and lost lines. */
+    private record Contest(Optional<SettingsLine> line, int attempt, boolean hasRival, List<String> lost) {}
 
     public SettingsOrders(MeshSettings settings, Consequences consequences, Random random) {
         this.settings = settings;
@@ -78,6 +82,7 @@ public final class SettingsOrders implements Passenger {
             receipt.setSuperseded(settings.isOutranked(own.get()))
                     .setPending(!settings.isApplied())
                     .setRisks(consequences.obstacle().get().orElse(""));
+            reportLoss(own.get(), receipt);
         }
         // An answer counts towards a majority, so this host must still know what it has said after a power cut.
         if (receipt.getRefusal().isEmpty()
@@ -100,6 +105,7 @@ public final class SettingsOrders implements Passenger {
         receipt.setVoters(known == null ? 0 : Poll.voters(known, this).size())
                 .setAttempt(nextAttempt() - 1)
                 .setSuperseded(!order.getDryRun() && settings.isOutranked(draft));
+        reportLoss(draft, receipt);
         Config before = settings.present();
         Config after = settings.with(draft);
         List<String> risks = consequences.risks().apply(before, after);
@@ -117,22 +123,46 @@ public final class SettingsOrders implements Passenger {
         receipt.setRisks(String.join("\n", risks));
     }
 
-    /** Notes what the receipts of a change say about other drafts. */
+    /** Reports a lost line, or an orphan that the draft would make one. */
+    private void reportLoss(SettingsLine winner, Receipt.Builder receipt) {
+        Stream.concat(settings.lost().stream(), settings.inForce().stream())
+                .filter(line -> !winner.accountsFor(line))
+                .findFirst()
+                .ifPresent(line -> receipt.setLostId(line.id()).setLoss(MeshSettings.loss(line, winner)));
+    }
+
+    /** Notes what the receipts of a change say about other drafts and lost lines. */
     void learn(Collection<Receipt> receipts, boolean rival) {
         int attempt = receipts.stream().mapToInt(Receipt::getAttempt).max().orElse(0);
         contest = new Contest(
                 settings.line(),
                 Math.min(attempt, SettingsLine.MAX_ATTEMPT),
-                rival || contest().filter(Contest::hasRival).isPresent());
+                rival || contest().filter(Contest::hasRival).isPresent(),
+                Stream.concat(
+                                receipts.stream()
+                                        .map(Receipt::getLostId)
+                                        .filter(id -> id.matches(SettingsLine.ID))
+                                        .distinct()
+                                        .limit(MAX_LOST),
+                                reportedLosses().stream())
+                        .distinct()
+                        .toList());
+    }
+
+    /** Returns the IDs of the lost lines that a command on this host has shown to its user. Any thread may ask. */
+    List<String> reportedLosses() {
+        return contest().map(Contest::lost).orElse(List.of());
     }
 
     private Optional<Contest> contest() {
         return Optional.ofNullable(contest).filter(known -> known.line.equals(settings.line()));
     }
 
-    /** Returns whether a rival draft threatens this host's line, so that it needs a new one. Any thread may ask. */
+    /** Returns whether a rival draft or a lost line calls for a new line. Any thread may ask. */
     boolean isContested() {
-        return settings.hasOpenDraft() || contest().filter(Contest::hasRival).isPresent();
+        return settings.hasOpenDraft()
+                || !reportedLosses().isEmpty()
+                || contest().filter(Contest::hasRival).isPresent();
     }
 
     /** Returns the attempt that outranks all drafts for the next line of which this host knows. Any thread may ask. */

@@ -2,6 +2,8 @@ package io.onlink.feature.meshsettings;
 
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.FactsFile;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,8 +13,10 @@ import java.util.regex.Pattern;
  *
  * @param line the line in force on that host
  * @param serial together with {@code attempt} and {@code key}, this begins the next line
+ * @param lost the IDs of the lost lines that a command has reported, so that the next line accounts for them
  */
-public record SettingsState(Optional<SettingsLine> line, Kind kind, long serial, int attempt, String key) {
+public record SettingsState(
+        Optional<SettingsLine> line, Kind kind, long serial, int attempt, String key, List<String> lost) {
     /** Whether the line can be repeated, or be built on. */
     public enum Kind {
         VALID,
@@ -24,19 +28,20 @@ public record SettingsState(Optional<SettingsLine> line, Kind kind, long serial,
 
     /** Reads what {@link #toString} has written, and throws an {@link IllegalArgumentException} for any other text. */
     public static SettingsState parse(String text) {
-        Matcher parts = Pattern.compile("([A-Z]+) ([0-9]{1,19}) ([0-9]{1,9}) ([0-9a-f]{8})\n(.+)\n?")
+        Matcher parts = Pattern.compile("([A-Z]+) ([0-9]{1,19}) ([0-9]{1,9}) ([0-9a-f]{8}) (\\S+)\n(.+)\n?")
                 .matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException("this is no state of the mesh's settings");
         }
         return new SettingsState(
-                parts.group(5).equals(KnownNode.NONE)
+                parts.group(6).equals(KnownNode.NONE)
                         ? Optional.empty()
-                        : Optional.of(SettingsLine.parse(parts.group(5))),
+                        : Optional.of(SettingsLine.parse(parts.group(6))),
                 Kind.valueOf(parts.group(1)),
                 Long.parseLong(parts.group(2)),
                 Integer.parseInt(parts.group(3)),
-                parts.group(4));
+                parts.group(4),
+                List.of(parts.group(5).split(",", -1)));
     }
 
     public MeshValues values() {
@@ -45,12 +50,22 @@ public record SettingsState(Optional<SettingsLine> line, Kind kind, long serial,
 
     /** Returns a copy whose next line has a serial above that of this one. */
     public SettingsState after(SettingsLine signed) {
-        return new SettingsState(line, kind, Math.max(serial, signed.rank(key) + 1), attempt, key);
+        return new SettingsState(line, kind, Math.max(serial, signed.rank(key) + 1), attempt, key, lost);
     }
 
     /** Returns the next line with these values, without a signature. */
     public SettingsLine draft(MeshValues values) {
-        return new SettingsLine(serial, attempt, key, values, KnownNode.NONE);
+        return draft(values, line);
+    }
+
+    /** Does the same for values that build on {@code base}, which the agent may lack. */
+    public SettingsLine draft(MeshValues values, Optional<SettingsLine> base) {
+        List<String> past = new ArrayList<>(lost);
+        base.ifPresent(known -> {
+            past.add(known.id());
+            past.addAll(known.past());
+        });
+        return new SettingsLine(serial, attempt, key, past, values, KnownNode.NONE);
     }
 
     /** Returns a word that changes with the line. */
@@ -60,6 +75,7 @@ public record SettingsState(Optional<SettingsLine> line, Kind kind, long serial,
 
     @Override
     public String toString() {
-        return kind + " " + serial + " " + attempt + " " + key + "\n" + SettingsLine.text(line);
+        return kind + " " + serial + " " + attempt + " " + key + " " + SettingsLine.text(lost) + "\n"
+                + SettingsLine.text(line);
     }
 }

@@ -88,7 +88,7 @@ class BootWithMistakeTest {
     void followerOfTheMeshStaysClosedUnlessItNamesAccess() throws Exception {
         runAgent("access=enforce");
         ListFile.settings(StateDirectory.of(state))
-                .keepNow(List.of("settings 1 1 4810b00d access=enforce -", "4810b00d"));
+                .keepNow(List.of("settings 1 1 4810b00d - access=enforce -", "4810b00d"));
 
         assertThat(boot(RIGHT).access()).isEqualTo(Config.AccessMode.ENFORCE);
         assertThat(boot(RIGHT + "access: off").access()).isEqualTo(Config.AccessMode.OFF);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Fixes format 1 of the state file {@code settings}, which every later release has to read. */
 class SettingsFileTest {
     private static final String LINE =
-            "settings 7 2 4810b00d access=enforce allow=web-*:tcp/5432@db-*,*:icmp encrypt=require -";
+            "settings 7 2 4810b00d 5e1f00aa,0badc0de access=enforce allow=web-*:tcp/5432@db-*,*:icmp encrypt=require -";
 
     @Test
     void formatOneIsReadWhole(@TempDir Path directory) throws IOException {
@@ -35,7 +35,7 @@ class SettingsFileTest {
                 directory.resolve("settings"),
                 ByteBuffer.allocate(text.length + 4)
                         .put(text)
-                        .putInt(0x822c2fc7)
+                        .putInt(0x03188121)
                         .array());
 
         List<String> file = ListFile.settings(StateDirectory.of(directory)).last();
@@ -44,6 +44,7 @@ class SettingsFileTest {
         assertThat(file).endsWith("4810b00d 0195eade");
         assertThat(line).hasToString(LINE);
         assertThat(line.serial()).isEqualTo(7);
+        assertThat(line.past()).containsExactly("5e1f00aa", "0badc0de");
         assertThat(line.values().readable()).isEqualTo(line.values());
         assertThat(line.values().get(Setting.ALLOW)).containsExactly("web-*:tcp/5432@db-*", "*:icmp");
     }
@@ -53,8 +54,8 @@ class SettingsFileTest {
         Config own = FreshHost.reader().read(List.of("--node-name=a", "--subnet=10.42.1.0/24"), Map.of());
         Keyring keys = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(new Random(1)))));
         for (List<String> file : List.of(
-                List.of(LINE, keys.fingerprints().get(0), "settings 8 5 4810b00d - -"),
-                List.of("-", "", "settings 1 5 4810b00d access=count -"))) {
+                List.of(LINE, keys.fingerprints().get(0), "settings 8 5 4810b00d - - -", "-"),
+                List.of("-", "", "settings 1 5 4810b00d - access=count -"))) {
             SettingsState state =
                     new ModelSettings(own, new ArrayList<>(file), keys, Optional.empty(), () -> {}).state();
             assertThat(SettingsLine.text(state.line())).isEqualTo(file.get(0));

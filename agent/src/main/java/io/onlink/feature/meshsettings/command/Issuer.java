@@ -140,10 +140,11 @@ public final class Issuer {
                     1, "a member has used up the numbers of changes; remove that host, or run 'onlink key rotate'");
         }
         List<String> summary = new ArrayList<>();
-        SettingsLine draft = state.draft(values);
+        SettingsLine draft = state.draft(values, missed.or(state::line));
         String error = check(draft, mode, summary);
         if (error.contains(SettingsChange.RIVAL)) {
-            draft = new SettingsLine(draft.serial(), client.state().attempt(), draft.key(), values, draft.approval());
+            draft = new SettingsLine(
+                    draft.serial(), client.state().attempt(), draft.key(), draft.past(), values, draft.approval());
             error = check(draft, mode, summary);
         }
         if (error.isEmpty() && mode != SettingsChange.Mode.DRY) {

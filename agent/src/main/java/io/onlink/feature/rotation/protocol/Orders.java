@@ -234,6 +234,8 @@ public final class Orders {
                             .setOwn(texts(receipt.getOwn()))
                             .setAttempt(receipt.getAttempt())
                             .setVoters(receipt.getVoters())
+                            .setLostId(text(receipt.getLostId()))
+                            .setLoss(text(receipt.getLoss()))
                             .build());
         }
 

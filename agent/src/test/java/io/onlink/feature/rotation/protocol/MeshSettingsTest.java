@@ -20,6 +20,7 @@ import io.onlink.feature.rotation.protocol.SettingsMesh.Command;
 import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Receipt;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,7 +172,7 @@ class MeshSettingsTest {
     }
 
     @Test
-    void meshOfEphemeralHostsHasNoMajority() {
+    void ephemeralHostsNeedNoForceAndReportACompetingChangeUntilAUserHasSeenIt() {
         for (int host = 0; host < 5; host++) {
             restart(host, "--ephemeral=true");
             hosts.host(host).claim =
@@ -179,9 +180,82 @@ class MeshSettingsTest {
         }
         hosts.mesh.hosts.forEach(ModelHost::look);
         hosts.mesh.hosts.forEach(ModelHost::spread);
-        assertThat(allow(0, "a:all").output).contains("without a permanent host", "--force");
-        assertThat(hosts.ended(hosts.allow(hosts.host(0), "a:all", Mode.FORCE)).status)
+        hosts.host(0).side = 1;
+        hosts.mesh.run(MINUTE);
+        assertThat(allow(0, "a:all").status).isZero();
+        assertThat(List.of(allow(1, WEB).status, allow(1, "b:all").status)).containsOnly(0);
+        hosts.host(0).side = 0;
+        hosts.mesh.run(MINUTE);
+        restart(0, "--ephemeral=true");
+        assertThat(losers()).containsExactly(hosts.host(0));
+        assertThat(hosts.of(hosts.host(0)).status()).contains("change 1 ", "allow loses a:all");
+
+        Command refused = allow(2, "c:all");
+        assertThat(refused.status).isOne();
+        assertThat(refused.output).contains("a: change 1 ", "allow loses a:all", "Nothing was changed");
+        assertThat(losers()).hasSize(1);
+        assertThat(allow(2, "c:all").status).isZero();
+        assertThat(losers()).isEmpty();
+    }
+
+    private List<ModelHost> losers() {
+        return hosts.mesh.hosts.stream()
+                .filter(host -> hosts.of(host).status().contains("competing change"))
+                .toList();
+    }
+
+    @Test
+    void lossThatAUserHasAcceptedIsNotReportedAgainByAHostThatWasOff() {
+        List.of(0, 1).forEach(host -> hosts.host(host).side = 1);
+        hosts.mesh.run(MINUTE);
+        hosts.ended(hosts.allow(hosts.host(0), "a:all", Mode.FORCE));
+        List.of(WEB, "b:all").forEach(rule -> allow(2, rule));
+        hosts.host(0).side = 0;
+        hosts.mesh.run(MINUTE);
+
+        Command repeated = new Command();
+        ModelSettings author = hosts.of(hosts.host(2));
+        hosts.run(
+                hosts.host(2),
+                SettingsPage.issue(author.line().orElseThrow(), Mode.SAFE),
+                repeated,
+                () -> repeated.status = 0);
+        assertThat(hosts.ended(repeated).status).isOne();
+        assertThat(repeated.output).contains("allow loses a:all", "run the command again");
+        assertThat(author.state().kind()).isEqualTo(SettingsState.Kind.CONTESTED);
+        assertThat(hosts.ended(hosts.set(hosts.host(2), author.state().values(), Mode.SAFE)).status)
                 .isZero();
+        hosts.host(1).side = 0;
+        hosts.mesh.run(MINUTE);
+
+        assertThat(hosts.lines()).hasSize(1);
+        assertThat(losers()).isEmpty();
+    }
+
+    @Test
+    void hostThatHasMissedAnyNumberOfChangesReportsNoLoss() {
+        hosts = new SettingsMesh(1, 1, Optional.empty(), true);
+        List<SettingsLine> lines = new ArrayList<>();
+        for (int change = 1; change <= 250; change++) {
+            hosts.ended(hosts.set(
+                    hosts.host(0), MeshValues.NONE.with(Setting.ALLOW, List.of("a:tcp/" + change)), Mode.SAFE));
+            lines.add(hosts.of(hosts.host(0)).line().orElseThrow());
+        }
+        Order newest = Order.newBuilder()
+                .setStep(Order.Step.SETTINGS)
+                .setSettings(lines.get(249).toString())
+                .build();
+        for (SettingsLine old : lines) {
+            ModelSettings back = new ModelSettings(
+                    config(0),
+                    new ArrayList<>(List.of(old.toString(), old.key())),
+                    hosts.mesh.firstKey,
+                    Optional.empty(),
+                    () -> {});
+            back.orders.handle(newest, hosts.host(0).name, Receipt.newBuilder());
+            assertThat(back.state().serial()).isEqualTo(251);
+            assertThat(back.status()).doesNotContain("competing");
+        }
     }
 
     @Test
@@ -225,7 +299,10 @@ class MeshSettingsTest {
         }
         ModelHost newcomer = hosts.mesh.join(other);
         hosts.mesh.run(MINUTE);
+        assertThat(hosts.ended(hosts.set(newcomer, REQUIRE, Mode.SAFE)).output)
+                .contains("access is unset", "Nothing was changed");
         assertThat(hosts.ended(hosts.set(newcomer, REQUIRE, Mode.SAFE)).status).isZero();
+        assertThat(losers()).isEmpty();
     }
 
     @Test
@@ -244,7 +321,7 @@ class MeshSettingsTest {
     @Test
     void draftWithTheLastAttemptBlocksNoForcedChange() {
         SettingsState state = hosts.of(hosts.host(4)).state();
-        SettingsLine last = new SettingsLine(1, 999_999_999, state.key(), REQUIRE, "-");
+        SettingsLine last = new SettingsLine(1, 999_999_999, state.key(), List.of(), REQUIRE, "-");
         hosts.run(hosts.host(4), SettingsPage.check(state, last, Mode.SAFE), new Command(), () -> {});
         hosts.mesh.run(MINUTE);
         assertThat(allow(0, WEB).output).contains(SettingsChange.RIVAL);
@@ -292,8 +369,9 @@ class MeshSettingsTest {
     void lineThatWouldGrowWhenItIsPassedOnIsRefused() {
         String longest = "x".repeat(32768);
 
-        assertThat(SettingsLine.read("settings 1 1 4810b00d " + longest + " -")).isEmpty();
-        assertThat(SettingsLine.read("settings 1 1 4810b00d " + longest.substring(1) + "= -"))
+        assertThat(SettingsLine.read("settings 1 1 4810b00d - " + longest + " -"))
+                .isEmpty();
+        assertThat(SettingsLine.read("settings 1 1 4810b00d - " + longest.substring(1) + "= -"))
                 .isPresent();
     }
 
@@ -330,7 +408,7 @@ class MeshSettingsTest {
         hosts.ended(hosts.issue(
                 hosts.host(4),
                 state,
-                new SettingsLine(SettingsLine.MAX_SERIAL, 1, state.key(), state.values(), "-"),
+                new SettingsLine(SettingsLine.MAX_SERIAL, 1, state.key(), List.of(), state.values(), "-"),
                 Mode.FORCE));
         assertThat(hosts.of(hosts.host(0)).state().serial()).isGreaterThan(SettingsLine.MAX_SERIAL);
 
@@ -410,7 +488,7 @@ class MeshSettingsTest {
         AuthorityKey.Files old = AuthorityKey.generate();
         MeshValues values =
                 MeshValues.NONE.with(Setting.ACCESS, List.of("enforce")).with(Setting.SERVICE_HOSTS, List.of("db@*"));
-        SettingsLine line = new SettingsLine(7, 1, keys.fingerprints().get(0), values, "-");
+        SettingsLine line = new SettingsLine(7, 1, keys.fingerprints().get(0), List.of(), values, "-");
         List<String> file = List.of(
                 line.signed(AuthorityKey.parse(old.privatePem()).approve(line.statement()))
                         .toString(),
