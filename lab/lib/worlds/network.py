@@ -278,6 +278,8 @@ class Network:
     def unplug(self, name: str) -> None:
         self.plugged.remove(name)
         self.switch_cuts = {way for way in self.switch_cuts if way[0] != name}
+        # A host that loses power must not go on sending through its public NIC.
+        self.router.attempt("ip", "link", "del", f"pub-{name}")
         self.router.ip(f"link del port-{name}")
         if self.has_second_card(name):
             self.lan.ip(f"link del port-{name}")

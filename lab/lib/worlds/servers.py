@@ -34,7 +34,6 @@ def add_public_card(mesh: Mesh, host: Host) -> None:
     own, base = network.address(host.name), network.base(host.node.site)
     if "pub:" not in host.net.proc("thread-self/net/dev"):
         host.configure({"node-ip": own})
-        network.router.attempt("ip", "link", "del", f"pub-{host.name}")
         network.router.ip(f"link add pub-{host.name} up type veth peer name pub netns {host.net.path}")
         network.router.ip(f"addr add {public}.1/24 dev pub-{host.name}")
         host.net.ip("link set pub up", f"addr add {public}.2/24 dev pub", f"rule add pref 100 from {own} table {TABLE}")
