@@ -18,6 +18,7 @@ import io.onlink.extension.Subsystem;
 import io.onlink.feature.grants.Authority;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * it is <em>lost</em>. That is an error until a later line accounts for it.
  */
 public final class MeshSettings implements Subsystem, Gate {
+    /** A host keeps at most this many lost lines. The history has all of them. */
+    static final int MAX_LOST = 8;
+
     private final LiveConfig settings;
     private final Stored<String> file;
     private final Optional<Authority> authority;
@@ -52,7 +56,7 @@ public final class MeshSettings implements Subsystem, Gate {
     /** The newest draft that this host has checked. */
     private @Nullable SettingsLine promise;
 
-    private @Nullable SettingsLine lost;
+    private List<SettingsLine> lost;
     private boolean isSigned;
 
     private boolean waiting;
@@ -79,15 +83,12 @@ public final class MeshSettings implements Subsystem, Gate {
             storedKeys = List.of(file.last().get(1).split(" ", -1));
             enforce(line);
         });
-        promise = storedLine(2);
-        lost = storedLine(3);
+        promise = file.last().size() > 2 ? SettingsLine.read(file.last().get(2)).orElse(null) : null;
+        lost = file.last().stream()
+                .skip(3)
+                .flatMap(text -> SettingsLine.read(text).stream())
+                .toList();
         keysChanged(keys);
-    }
-
-    private @Nullable SettingsLine storedLine(int index) {
-        return file.last().size() > index
-                ? SettingsLine.read(file.last().get(index)).orElse(null)
-                : null;
     }
 
     /** Returns the line among the lines of the state file {@code settings}. */
@@ -123,12 +124,12 @@ public final class MeshSettings implements Subsystem, Gate {
     }
 
     private void store() {
-        file.keep()
-                .accept(List.of(
-                        SettingsLine.text(inForce()),
-                        String.join(" ", storedKeys),
-                        SettingsLine.text(Optional.ofNullable(promise)),
-                        SettingsLine.text(lost())));
+        List<String> lines = new ArrayList<>(List.of(
+                SettingsLine.text(inForce()),
+                String.join(" ", storedKeys),
+                SettingsLine.text(Optional.ofNullable(promise))));
+        lost.forEach(line -> lines.add(line.toString()));
+        file.keep().accept(lines);
     }
 
     /** Remembers a draft for the next line, also across a restart, unless this host has checked a newer one. */
@@ -169,8 +170,12 @@ public final class MeshSettings implements Subsystem, Gate {
         return Optional.ofNullable(inForce);
     }
 
-    synchronized Optional<SettingsLine> lost() {
-        return Optional.ofNullable(lost);
+    /** Returns the lost lines that {@code winner} does not account for, and the line in force if it would become one. */
+    synchronized List<SettingsLine> lostTo(SettingsLine winner) {
+        return Stream.concat(lost.stream(), inForce().stream())
+                .filter(line -> !winner.accountsFor(line))
+                .limit(MAX_LOST)
+                .toList();
     }
 
     /** Describes to a user what the line {@code loser} loses to {@code winner}. */
@@ -202,9 +207,7 @@ public final class MeshSettings implements Subsystem, Gate {
         }
         MeshValues before = inForce().map(SettingsLine::values).orElse(MeshValues.NONE);
         boolean displaces = inForce != null && !offered.accountsFor(inForce);
-        lost = displaces
-                ? inForce
-                : lost().filter(line -> !offered.accountsFor(line)).orElse(null);
+        lost = lostTo(offered);
         // The numbers of another mesh say nothing about the drafts of this one.
         promise = offered.serial() < nextSerial() - 1 ? null : promise;
         enforce(offered);
@@ -313,13 +316,14 @@ public final class MeshSettings implements Subsystem, Gate {
             to.problem(
                     Code.STARTING.error("this host admits no new peer until a member has sent it the mesh's settings"));
         }
-        if (lost != null && inForce != null) {
-            to.problem(
-                    Code.MESH_SETTINGS
-                            .error(loss(lost, inForce))
-                            .advise(
-                                    "make that change again with 'onlink set --all', or repeat a present value to accept the loss"));
-        }
+        inForce()
+                .ifPresent(
+                        winner -> lost.forEach(
+                                line -> to.problem(
+                                        Code.MESH_SETTINGS
+                                                .error(loss(line, winner))
+                                                .advise(
+                                                        "make that change again with 'onlink set --all', or repeat a present value to accept the loss"))));
         if (inForce == null || inForce.values().equals(MeshValues.NONE)) {
             return;
         }

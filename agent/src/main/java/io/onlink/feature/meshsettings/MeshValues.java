@@ -163,9 +163,10 @@ public record MeshValues(Map<String, String> byKey) {
             }
             List<String> gained = next.onlyHere(setting, this);
             List<String> lost = onlyHere(setting, next);
+            // The losses come first, because a long text is cut off.
+            changes.addAll(lost.isEmpty() ? List.of() : List.of(setting.key() + " loses " + String.join(",", lost)));
             changes.addAll(
                     gained.isEmpty() ? List.of() : List.of(setting.key() + " gains " + String.join(",", gained)));
-            changes.addAll(lost.isEmpty() ? List.of() : List.of(setting.key() + " loses " + String.join(",", lost)));
         }
         return changes.isEmpty() ? "the values stay" : Problem.printable(String.join("; ", changes));
     }

@@ -59,13 +59,13 @@ final class Poll {
 
     /** Returns the permanent hosts that take settings, as far as this host has met them. */
     static List<HostEntry> voters(Coordinator.Parts parts, SettingsOrders orders) {
-        Set<Long> ephemeral = orders.runsWith(Feature.EPHEMERAL);
+
         Set<NodeName> old = tooOld(parts, orders);
         return members(parts).stream()
                 .filter(host -> !old.contains(host.name()))
-                .filter(host -> !ephemeral.contains(host.boot()))
-                .filter(host -> !(host.equals(parts.self().host())
-                        && orders.settings.present().ephemeral()))
+                .filter(host -> host.equals(parts.self().host())
+                        ? !orders.settings.present().ephemeral()
+                        : parts.hosts().isPermanent(host))
                 .toList();
     }
 

@@ -167,8 +167,11 @@ public final class SettingsChange {
 
     /** Every failure begins with this text, because the next command accounts for these losses without showing them. */
     private static String losses(Poll poll) {
-        List<String> losses = poll.lines(Receipt::getLoss);
-        return losses.isEmpty() ? "" : shown(losses) + "\nto go on from the present values, run the command again\n";
+        List<String> losses = poll.lines(receipt ->
+                SettingsOrders.losses(receipt).map(loss -> loss.group(2)).collect(Collectors.joining("\n")));
+        return losses.isEmpty()
+                ? ""
+                : shown(losses) + "\nto go on from the present values, run the command again on this host\n";
     }
 
     private static String shown(List<String> lines) {

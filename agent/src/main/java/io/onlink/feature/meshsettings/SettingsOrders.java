@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +40,7 @@ public final class SettingsOrders implements Passenger {
     /** A host without the settings asks this many members at a time. */
     private static final int ASKED = 3;
 
-    /** One command reports at most this many lost lines. */
-    private static final int MAX_LOST = 8;
+    private static final Pattern LOSS = Pattern.compile("^(" + SettingsLine.ID + ") (.+)$", Pattern.MULTILINE);
 
     final MeshSettings settings;
     private final Consequences consequences;
@@ -123,12 +124,15 @@ public final class SettingsOrders implements Passenger {
         receipt.setRisks(String.join("\n", risks));
     }
 
-    /** Reports a lost line, or an orphan that the draft would make one. */
     private void reportLoss(SettingsLine winner, Receipt.Builder receipt) {
-        Stream.concat(settings.lost().stream(), settings.inForce().stream())
-                .filter(line -> !winner.accountsFor(line))
-                .findFirst()
-                .ifPresent(line -> receipt.setLostId(line.id()).setLoss(MeshSettings.loss(line, winner)));
+        receipt.setLosses(settings.lostTo(winner).stream()
+                .map(line -> line.id() + " " + MeshSettings.loss(line, winner))
+                .collect(Collectors.joining("\n")));
+    }
+
+    /** Returns the losses that a receipt reports, each as an ID and a text. */
+    static Stream<MatchResult> losses(Receipt receipt) {
+        return LOSS.matcher(receipt.getLosses()).results();
     }
 
     /** Notes what the receipts of a change say about other drafts and lost lines. */
@@ -140,10 +144,10 @@ public final class SettingsOrders implements Passenger {
                 rival || contest().filter(Contest::hasRival).isPresent(),
                 Stream.concat(
                                 receipts.stream()
-                                        .map(Receipt::getLostId)
-                                        .filter(id -> id.matches(SettingsLine.ID))
+                                        .flatMap(SettingsOrders::losses)
+                                        .map(loss -> loss.group(1))
                                         .distinct()
-                                        .limit(MAX_LOST),
+                                        .limit(MeshSettings.MAX_LOST),
                                 reportedLosses().stream())
                         .distinct()
                         .toList());

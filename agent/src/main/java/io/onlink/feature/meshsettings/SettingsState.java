@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What an agent tells commands about the mesh's settings.
@@ -41,7 +42,9 @@ public record SettingsState(
                 Long.parseLong(parts.group(2)),
                 Integer.parseInt(parts.group(3)),
                 parts.group(4),
-                List.of(parts.group(5).split(",", -1)));
+                Stream.of(parts.group(5).split(",", -1))
+                        .filter(id -> id.matches(SettingsLine.ID))
+                        .toList());
     }
 
     public MeshValues values() {

@@ -54,7 +54,7 @@ class SettingsFileTest {
         Config own = FreshHost.reader().read(List.of("--node-name=a", "--subnet=10.42.1.0/24"), Map.of());
         Keyring keys = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(new Random(1)))));
         for (List<String> file : List.of(
-                List.of(LINE, keys.fingerprints().get(0), "settings 8 5 4810b00d - - -", "-"),
+                List.of(LINE, keys.fingerprints().get(0), "settings 8 5 4810b00d - - -"),
                 List.of("-", "", "settings 1 5 4810b00d - access=count -"))) {
             SettingsState state =
                     new ModelSettings(own, new ArrayList<>(file), keys, Optional.empty(), () -> {}).state();

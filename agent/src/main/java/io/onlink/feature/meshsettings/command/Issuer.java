@@ -164,6 +164,9 @@ public final class Issuer {
                 .println((mode == SettingsChange.Mode.DRY ? "the change would be: " : "change " + draft.serial() + ": ")
                         + present().changesTo(values));
         summary.forEach(call.out()::println);
+        if (!state.lost().isEmpty()) {
+            call.out().println("note: this change accepts the loss that an earlier command has reported");
+        }
         return error;
     }
 

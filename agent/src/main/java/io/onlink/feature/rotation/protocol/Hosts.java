@@ -63,6 +63,11 @@ public final class Hosts {
                 .toList();
     }
 
+    /** Returns whether the host is expected back after any outage, which an ephemeral or forgotten one is not. */
+    public boolean isPermanent(HostEntry host) {
+        return register.expects(host.name());
+    }
+
     /** Returns the hosts that are alive according to gossip, but whose advertisements this agent has rejected. */
     List<HostEntry> refused() {
         Map<NodeName, HostEntry> hosts = new LinkedHashMap<>();

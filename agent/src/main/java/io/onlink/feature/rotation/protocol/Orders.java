@@ -234,8 +234,7 @@ public final class Orders {
                             .setOwn(texts(receipt.getOwn()))
                             .setAttempt(receipt.getAttempt())
                             .setVoters(receipt.getVoters())
-                            .setLostId(text(receipt.getLostId()))
-                            .setLoss(text(receipt.getLoss()))
+                            .setLosses(texts(receipt.getLosses()))
                             .build());
         }
 

@@ -7,6 +7,7 @@ import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.crypto.MeshKey;
 import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.member.Registers;
 import io.onlink.feature.grants.Authority;
 import io.onlink.feature.grants.AuthorityKey;
 import io.onlink.feature.meshsettings.MeshValues;
@@ -195,6 +196,39 @@ class MeshSettingsTest {
         assertThat(refused.output).contains("a: change 1 ", "allow loses a:all", "Nothing was changed");
         assertThat(losers()).hasSize(1);
         assertThat(allow(2, "c:all").status).isZero();
+        assertThat(losers()).isEmpty();
+    }
+
+    @Test
+    void ephemeralHostWhoseAgentIsStoppedIsNoVoter() {
+        hosts = new SettingsMesh(1, 2, Optional.empty(), false);
+        restart(0, "--ephemeral=true");
+        ModelHost stopped = hosts.host(1);
+        stopped.claim = stopped.claim.featuring(Set.of(Feature.TAKES_SETTINGS, Feature.EPHEMERAL));
+        stopped.running = false;
+        hosts.host(0).look();
+        Registers.pass(hosts.host(0).register(), List.of(stopped.claim), Set.of(stopped.name));
+
+        Command command = allow(0, WEB);
+
+        assertThat(command.output).contains("b: is silent");
+        assertThat(command.status).isZero();
+    }
+
+    @Test
+    void secondLossDoesNotHideTheFirst() {
+        List.of(0, 1, 2).forEach(host -> hosts.host(host).side = host + 1);
+        hosts.mesh.run(MINUTE);
+        List.of(0, 1, 2).forEach(host -> hosts.ended(hosts.allow(hosts.host(host), "h" + host + ":all", Mode.FORCE)));
+        hosts.host(1).side = 1;
+        hosts.mesh.run(MINUTE);
+        hosts.mesh.hosts.forEach(host -> host.side = 0);
+        hosts.mesh.run(MINUTE);
+        restart(0, "");
+
+        assertThat(hosts.of(hosts.host(0)).status()).contains("loses h0:all", "loses h1:all");
+        assertThat(allow(4, WEB).output).contains("loses h0:all", "loses h1:all");
+        assertThat(allow(4, WEB).status).isZero();
         assertThat(losers()).isEmpty();
     }
 
