@@ -194,7 +194,9 @@ public final class MeshSettings implements Subsystem, Gate {
 
     /** Returns the serial of the next change. An orphan counts, because a host that was off may bring it back. */
     synchronized long nextSerial() {
-        return 1 + inForce().map(line -> line.rank(meshKey())).orElse(0L);
+        long last = inForce().map(line -> line.rank(meshKey())).orElse(0L);
+        // An authority signs only lasting serials, and a line that it has not signed must not use them up.
+        return 1 + (isSigned ? last : Math.min(last, SettingsLine.LASTING / 2));
     }
 
     /** Takes the line if it is valid, and newer than this host's. */

@@ -24,7 +24,7 @@ public record SettingsLine(
     static final int MAX_ATTEMPT = 999_999_999;
 
     /** A serial above this one counts only until the mesh key changes, so that a removal ends a blockade. */
-    private static final long LASTING = 1L << 32;
+    public static final long LASTING = 1L << 32;
 
     /** A line lists at most this many earlier lines. */
     private static final int MAX_PAST = 200;

@@ -40,6 +40,9 @@ public final class SettingsOrders implements Passenger {
     /** A host without the settings asks this many members at a time. */
     private static final int ASKED = 3;
 
+    /** The IDs of lost lines must leave room in a new line for those of its predecessors. */
+    private static final int MOST_REMEMBERED = 32;
+
     private static final Pattern LOSS = Pattern.compile("^(" + SettingsLine.ID + ") (.+)$", Pattern.MULTILINE);
 
     final MeshSettings settings;
@@ -70,7 +73,8 @@ public final class SettingsOrders implements Passenger {
         Optional<SettingsLine> offered = SettingsLine.read(order.getSettings());
         offered.ifPresent(line -> settings.offer(line, sender));
         Optional<SettingsLine> own = settings.line();
-        receipt.setOwn(String.join("\n", settings.ownKeys()));
+        receipt.setOwn(String.join("\n", settings.ownKeys()))
+                .setVoters(known == null ? 0 : Poll.voters(known, this).size());
         if (own.isPresent()
                 && offered.map(line -> own.get().isAfter(line, settings.meshKey()))
                         .orElse(true)) {
@@ -103,9 +107,7 @@ public final class SettingsOrders implements Passenger {
         if (!order.getDryRun()) {
             settings.promise(draft);
         }
-        receipt.setVoters(known == null ? 0 : Poll.voters(known, this).size())
-                .setAttempt(nextAttempt() - 1)
-                .setSuperseded(!order.getDryRun() && settings.isOutranked(draft));
+        receipt.setAttempt(nextAttempt() - 1).setSuperseded(!order.getDryRun() && settings.isOutranked(draft));
         reportLoss(draft, receipt);
         Config before = settings.present();
         Config after = settings.with(draft);
@@ -150,6 +152,7 @@ public final class SettingsOrders implements Passenger {
                                         .limit(MeshSettings.MAX_LOST),
                                 reportedLosses().stream())
                         .distinct()
+                        .limit(MOST_REMEMBERED)
                         .toList());
     }
 

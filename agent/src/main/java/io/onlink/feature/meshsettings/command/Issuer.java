@@ -135,6 +135,9 @@ public final class Issuer {
             return line == null || mode == SettingsChange.Mode.DRY
                     ? ""
                     : attempt(SettingsPage.issue(line, mode), call.out()::println);
+        } else if (signs() && state.serial() > SettingsLine.LASTING) {
+            // Such serials become equal at the next rotation, and an earlier line could then be replayed.
+            throw new ExitException(1, "the agent asks for a number of a change that an authority does not sign");
         } else if (state.serial() > SettingsLine.MAX_SERIAL) {
             throw new ExitException(
                     1, "a member has used up the numbers of changes; remove that host, or run 'onlink key rotate'");

@@ -324,6 +324,38 @@ class MeshSettingsTest {
     }
 
     @Test
+    void newHostThatLosesItsMajorityAfterTheDraftFails() {
+        List.of(0, 1).forEach(host -> hosts.host(host).running = false);
+        hosts.mesh.run(MINUTE);
+        ModelHost author = hosts.mesh.join(hosts.mesh.firstKey);
+        hosts.mesh.run(MINUTE);
+        SettingsState state = hosts.of(author).state();
+        SettingsLine draft = state.draft(REQUIRE);
+        Command command = new Command();
+        hosts.run(author, SettingsPage.check(state, draft, Mode.SAFE), command, () -> {
+            hosts.host(2).side = 1;
+            author.look();
+            hosts.run(author, SettingsPage.issue(draft, Mode.SAFE), command, () -> command.status = 0);
+        });
+
+        assertThat(hosts.ended(command).output).contains("follow it", "only 3 of 6 permanent hosts");
+        assertThat(command.status).isOne();
+    }
+
+    @Test
+    void numbersOfAnUnsignedLineLeaveRoomForTheAuthority() {
+        String key = hosts.mesh.firstKey.fingerprints().get(0);
+        SettingsLine line = new SettingsLine(SettingsLine.LASTING, 1, key, List.of(), REQUIRE, "-");
+        Optional<Authority> authority =
+                Optional.of(Authority.parse(AuthorityKey.generate().publicPem()));
+
+        ModelSettings host =
+                new ModelSettings(config(0), List.of(line.toString(), key), hosts.mesh.firstKey, authority, () -> {});
+
+        assertThat(host.state().serial()).isLessThan(SettingsLine.LASTING);
+    }
+
+    @Test
     void draftOfAnOrphanBlocksNoChangeInItsNewMesh() {
         List.of(WEB, "b:all", "c:all").forEach(rule -> allow(0, rule));
         Keyring other = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(hosts.mesh.random))));
