@@ -30,7 +30,7 @@ def errors(host: Host) -> list[dict[str, Any]]:
 
 def add_public_card(mesh: Mesh, host: Host) -> None:
     """The default route takes a public card, which reaches no peer. The node IP gets a rule and a table."""
-    network, public = mesh.network, f"100.65.{host.node.number}"
+    network, public = mesh.network, f"198.18.{100 + host.node.number}"
     own, base = network.address(host.name), network.base(host.node.site)
     if "pub:" not in host.net.proc("thread-self/net/dev"):
         host.configure({"node-ip": own})

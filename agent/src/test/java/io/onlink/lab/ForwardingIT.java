@@ -1,9 +1,12 @@
 package io.onlink.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +106,27 @@ class ForwardingIT extends OnHosts {
         net.ip(1, "route add 172.31.7.2 via " + SERVER);
         shell(3, forge);
         await().until(() -> shell(1, "nft list table ip seen").contains("packets 1 "));
+    }
+
+    @Test
+    void ipipForAPrivateAddressDoesNotLeaveWithAPublicSource() throws Exception {
+        connectSecondNetwork();
+        net.ip(1, "address add 198.51.100.1/24 dev eth1");
+        shell(
+                3,
+                "nft 'table ip seen { chain in { type filter hook prerouting priority 0; ip protocol 4 counter; }; }'");
+        net.ip(1, "route add default via " + SERVER);
+        net.agent(1);
+        net.awaitLog(1, "advertises");
+        byte[] inner = Packets.udp("10.42.1.2", "10.42.2.2", "secret");
+
+        assertThatThrownBy(
+                        () -> Wire.send(net.ns(1), "10.9.0.2", List.of(Packets.in("198.51.100.1", "10.9.0.2", inner))))
+                .isInstanceOf(ExecutionException.class);
+        Wire.send(net.ns(1), "10.9.0.2", List.of(Packets.in("172.31.7.1", "10.9.0.2", inner)));
+        Wire.send(net.ns(1), "203.0.113.2", List.of(Packets.in("198.51.100.1", "203.0.113.2", inner)));
+
+        await().until(() -> shell(3, "nft list table ip seen").contains("packets 2 "));
     }
 
     @Test

@@ -173,7 +173,7 @@ public final class Upgrade {
         // The hosts that are back come first, because an advertisement names only a few.
         Stream<Awaited> pending = members.get().stream()
                 .map(HostEntry::node)
-                .filter(host -> unready.containsKey(host.name()) || !routed.contains(host.name()))
+                .filter(host -> (!isOpen && unready.containsKey(host.name())) || !routed.contains(host.name()))
                 .sorted(Comparator.comparing((KnownNode host) -> !routed.contains(host.name()))
                         .thenComparing(KnownNode::name))
                 .flatMap(host -> host.key().stream()

@@ -32,18 +32,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Drops tunnel packets that arrive from another network of this host, unless the route to their sender leads there.
  * The packet guard knows a peer only by its source address, which a machine in any network could forge.
  *
- * <p>A host with one NIC gets no table, and so pays nothing. The loop's thread writes the table, and any thread may
+ * <p>It also drops IPIP for a private address that would leave with a public address of this host, as it does along a
+ * public default route when the private network fails. Such a packet is not encrypted, and no peer would accept it.
+ *
+ * <p>A host with one NIC and no such address gets no table, and so pays nothing. The loop's thread writes the table, and any thread may
  * call {@link #describe}.
  */
 public final class OtherNics implements Protection, Subsystem {
     /** Older kernels check a reverse path only at this hook. */
     private static final NftChain ARRIVING = new NftChain("arriving", NftUapi.NF_INET_PRE_ROUTING, -310);
 
+    /** This chain follows source NAT, which may give a packet the node IP. */
+    private static final NftChain LEAVING = new NftChain("leaving", NftUapi.NF_INET_POST_ROUTING, 300);
+
+    private static final List<Prefix> PRIVATE = Stream.of(
+                    "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10")
+            .map(Prefix::parse)
+            .toList();
+
+    private static final String WRONG_SOURCE = "wrong_source";
     private static final String WRONG_NIC = "wrong_nic";
     private static final NftSet NICS = new NftSet("nics", NftSet.Kind.PLAIN, NftSet.Key.LINK);
     private static final NftSet DROPPED = new NftSet("dropped", NftSet.Kind.LATELY, NftSet.Key.LINK);
@@ -55,7 +68,7 @@ public final class OtherNics implements Protection, Subsystem {
     private volatile List<String> nics = List.of();
     private volatile Optional<String> failure = Optional.empty();
 
-    private record Layout(Ipv4 nodeIp, List<String> nics) implements LinkTable.Layout {
+    private record Layout(Ipv4 nodeIp, List<String> nics, List<Ipv4> publicIps) implements LinkTable.Layout {
         @Override
         public NftTable content() {
             List<NftRule> rules = new ArrayList<>();
@@ -63,8 +76,16 @@ public final class OtherNics implements Protection, Subsystem {
                     .of(Family.IPV4)
                     .in(NftMatch.destination(Family.IPV4), Prefix.of(nodeIp, Family.IPV4.bits()))
                     .then(NftExpression.loadReversePath(), NftExpression.compareU32(Comparison.EQ, 0));
-            rules.add(new NftRule(
-                    ARRIVING.name(), wrong.then(NftExpression.goTo(WRONG_NIC)).steps()));
+            List<NftChain> hooks = new ArrayList<>();
+            if (!nics.isEmpty()) {
+                hooks.add(ARRIVING);
+                rules.add(new NftRule(
+                        ARRIVING.name(),
+                        wrong.then(NftExpression.goTo(WRONG_NIC)).steps()));
+            }
+            if (!publicIps.isEmpty()) {
+                hooks.add(LEAVING);
+            }
             for (Outer outer : Outer.ALL) {
                 NftMatch tunnel = NftMatch.outer(outer);
                 rules.add(new NftRule(
@@ -73,9 +94,21 @@ public final class OtherNics implements Protection, Subsystem {
                                 .steps()));
                 rules.add(new NftRule(WRONG_NIC, tunnel.then(NftExpression.DROP).steps()));
             }
+            for (Ipv4 address : publicIps) {
+                NftMatch sent = NftMatch.outer(Outer.IPIP)
+                        .in(NftMatch.source(Family.IPV4, 0), Prefix.of(address, Family.IPV4.bits()));
+                rules.add(new NftRule(
+                        LEAVING.name(),
+                        sent.then(NftExpression.goTo(WRONG_SOURCE)).steps()));
+            }
+            for (Prefix range : PRIVATE) {
+                NftMatch inside = NftMatch.family(Family.IPV4).in(NftMatch.destination(Family.IPV4), range);
+                rules.add(new NftRule(
+                        WRONG_SOURCE, inside.then(NftExpression.DROP).steps()));
+            }
             return new NftTable(
-                    List.of(ARRIVING),
-                    List.of(WRONG_NIC),
+                    hooks,
+                    List.of(WRONG_NIC, WRONG_SOURCE),
                     Map.of(NICS, LinkTable.elements(nics), DROPPED, List.of()),
                     rules,
                     Map.of());
@@ -91,13 +124,27 @@ public final class OtherNics implements Protection, Subsystem {
     @Override
     public void follow(Dump dump) {
         nics = wanted ? otherNics(dump) : List.of();
+        List<Ipv4> publicIps = wanted && !links.nodeIp().crossesInternet() ? publicIps(dump) : List.of();
+        boolean isNeeded = !nics.isEmpty() || !publicIps.isEmpty();
         try {
-            if (table.keep(Optional.of(new Layout(links.nodeIp(), nics)).filter(any -> !nics.isEmpty()))) {
+            if (table.keep(
+                    Optional.of(new Layout(links.nodeIp(), nics, publicIps)).filter(any -> isNeeded))) {
                 failure = Optional.empty();
             }
         } catch (KernelException e) {
             failure = Optional.of(e.text());
         }
+    }
+
+    private static List<Ipv4> publicIps(Dump dump) {
+        return dump.links().stream()
+                .filter(link -> !link.isHostOnly())
+                .flatMap(link -> link.addresses().stream())
+                .map(Link.Address::local)
+                .filter(Ipv4::crossesInternet)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /**
@@ -122,8 +169,10 @@ public final class OtherNics implements Protection, Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        failure.ifPresent(text -> to.problem(Code.GUARD.note(
-                "tunnel packets with a forged source can enter through " + Problem.some(nics) + ": " + text)));
+        failure.ifPresent(text -> to.problem(Code.GUARD.note((nics.isEmpty()
+                        ? "IPIP packets can leave with a public source"
+                        : "tunnel packets with a forged source can enter through " + Problem.some(nics))
+                + ": " + text)));
         List<String> from = to.wantsDrops() && !nics.isEmpty() ? table.linksIn(DROPPED) : List.of();
         if (!from.isEmpty()) {
             to.problem(Code.GUARD_DROPS

@@ -6,7 +6,7 @@ public final class TableNames {
     public static final String GUARD = "onlink";
     /** Keeps machines outside the mesh from sending into it with the addresses of this host. */
     public static final String SOURCES = "onlink-sources";
-    /** On a host with several networks, drops tunnel packets from one that does not lead to their sender. */
+    /** On a host with several networks, drops tunnel packets that come from a wrong one, or have a wrong source. */
     public static final String NICS = "onlink-nics";
     /** Translates addresses at the edge of the mesh, with {@code masquerade: true}. */
     public static final String NAT = "onlink-nat";

@@ -168,7 +168,7 @@ class UpgradeTest {
     void blockedPairThatRequiresEncryptionDoesNotKeepTheUpgradeOpen() throws Exception {
         upgrade();
         mode = PairMode.REQUIRE;
-        assertThat(follow("b", "n", "")).isEqualTo("require n");
+        assertThat(follow("b", "n", "")).isEqualTo("require");
     }
 
     @Test
