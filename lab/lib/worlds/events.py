@@ -22,6 +22,8 @@ EVENTS: dict[str, type["Event"]] = {}
 HOLD_SECONDS = 60
 # A path with traffic has its verdict within 15 s, and the host's own routes are read every 30 s.
 VERDICT_SECONDS = 40
+# After the deletion of a key, peers have 18 s to prove that they have another one, and the check ends 10 s later.
+KEY_CHECK_SECONDS = 30
 
 
 class Event:
@@ -758,6 +760,8 @@ class Outage(Event):
         peers = {
             peer.name for peer in mesh.judged() if peer is not host and set(model.neighbours(peer.name)) - {self.a}
         }
+        # Just after a rotation or a removal, no routes return without an agent, because a kernel proves no membership.
+        time.sleep(max(0, mesh.rotated_at + KEY_CHECK_SECONDS - time.monotonic()))
         host.send(signal.SIGSTOP)
         with host.netem("loss 100%"):
             expect(mesh, "its peers remove its routes", lambda: peers.isdisjoint(mesh.routes_to(host)))
