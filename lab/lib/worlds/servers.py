@@ -5,7 +5,7 @@ from typing import Any
 
 from .host import Host
 from .mesh import Mesh
-from .system import Stop, say
+from .system import Stop, say, within
 from .traffic import PORTS
 
 TABLE = 101
@@ -37,6 +37,9 @@ def add_public_card(mesh: Mesh, host: Host) -> None:
         network.router.ip(f"link add pub-{host.name} up type veth peer name pub netns {host.net.path}")
         network.router.ip(f"addr add {public}.1/24 dev pub-{host.name}")
         host.net.ip("link set pub up", f"addr add {public}.2/24 dev pub", f"rule add pref 100 from {own} table {TABLE}")
+        # A real server has its public address before its traffic begins, so the agent gets the time to see it.
+        if not own.startswith("198.18."):
+            within(10, lambda: f"{public}.2" in host.net.attempt("nft", "list", "table", "inet", "onlink-nics").stdout)
     host.net.ip(
         f"route replace {base}.0/24 dev eth0 table {TABLE}",
         f"route replace default via {base}.1 table {TABLE}",
