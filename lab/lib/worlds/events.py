@@ -22,8 +22,6 @@ EVENTS: dict[str, type["Event"]] = {}
 HOLD_SECONDS = 60
 # A path with traffic has its verdict within 15 s, and the host's own routes are read every 30 s.
 VERDICT_SECONDS = 40
-# After the deletion of a key, peers have 18 s to prove that they have another one, and the check ends 10 s later.
-KEY_CHECK_SECONDS = 30
 
 
 class Event:
@@ -748,6 +746,11 @@ class Delay(Event):
         return 5
 
 
+def checks_keys(host: Host) -> bool:
+    """Whether its state still lists a deleted mesh key."""
+    return len(re.findall(r"(?m)^[0-9a-f]{8}$", read(host.disk / "state" / "fingerprints"))) > 1
+
+
 class Outage(Event):
     """its agent hangs, and its network fails until its peers have removed its routes; 15 s later they have them again"""
 
@@ -760,8 +763,8 @@ class Outage(Event):
         peers = {
             peer.name for peer in mesh.judged() if peer is not host and set(model.neighbours(peer.name)) - {self.a}
         }
-        # Just after a rotation or a removal, no routes return without an agent, because a kernel proves no membership.
-        time.sleep(max(0, mesh.rotated_at + KEY_CHECK_SECONDS - time.monotonic()))
+        # While a host checks its peers after a rotation, no routes return there, because a kernel proves no key.
+        expect(mesh, "the check of the new key ends", lambda: not any(map(checks_keys, mesh.judged())), 90)
         host.send(signal.SIGSTOP)
         with host.netem("loss 100%"):
             expect(mesh, "its peers remove its routes", lambda: peers.isdisjoint(mesh.routes_to(host)))
