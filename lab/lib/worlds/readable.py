@@ -11,6 +11,7 @@ from .strangers import INTRUSION
 from .traffic import MARK
 
 TUNNELS = ("IPIP", "GRE", "sit", "UDP 5117")
+NAT_TEST = b"onlink NAT test"
 PRIVATE_RANGES = [ip_network(one) for one in ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")]
 
 
@@ -71,6 +72,9 @@ def is_forbidden(model: Model, seen: Sighting) -> bool:
     """A packet that is not known to stay between two private addresses counts as public."""
     if model.world.encrypt == "auto" and seen.sender and model.nodes[seen.sender].release:
         # No peer can keep the last release from sending plain text. The check `modes` demands that it ends.
+        return False
+    if seen.sender and model.nodes[seen.sender].upgraded and seen.packet.data.endswith(NAT_TEST):
+        # Until its upgrade ends, a member tests a joining host as the last release does. That packet has no traffic.
         return False
     # Direct routes carry only IPv4.
     if not (seen.sender and seen.receiver) or seen.packet.is_ipv6:
