@@ -40,7 +40,8 @@ public enum StateFile {
             "after a restart, this host cannot tell others which hosts were forgotten"),
     SETTINGS(
             "the line of the [mesh's settings](mesh-settings.md#the-line) or `-`,"
-                    + " a line with the fingerprints of this host's mesh keys, the last draft or `-`, and each lost line",
+                    + " a line with the fingerprints of this host's mesh keys,"
+                    + " the last draft or `-`, and each lost line",
             "after a restart, this host has older settings of the mesh until a member tells it the newest"),
     RESERVED(
             "a line for each reserved subnet, the oldest first: name, node IP, subnet",

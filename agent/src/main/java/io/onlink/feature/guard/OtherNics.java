@@ -41,8 +41,8 @@ import java.util.stream.Stream;
  * <p>It also drops IPIP for a private address that would leave with a public address of this host, as it does along a
  * public default route when the private network fails. Such a packet is not encrypted, and no peer would accept it.
  *
- * <p>A host with one NIC and no such address gets no table, and so pays nothing. The loop's thread writes the table, and any thread may
- * call {@link #describe}.
+ * <p>A host with one NIC and no such address gets no table, and so pays nothing. The loop's thread writes the table,
+ * and any thread may call {@link #describe}.
  */
 public final class OtherNics implements Protection, Subsystem {
     /** Older kernels check a reverse path only at this hook. */

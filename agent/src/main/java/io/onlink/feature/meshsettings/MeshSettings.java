@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A line is an <em>orphan</em> if this host has none of the mesh keys left with which it stored the line, or if its
  * authority has not signed the line. An orphan stays in force, is not passed on, and gives way to any valid line.
  *
- * <p>Parts of a mesh that do not know of each other can each make a change. A line that gives way to one whose issuer did not know
- * it is <em>lost</em>. That is an error until a later line accounts for it.
+ * <p>Parts of a mesh that do not know of each other can each make a change. A line that gives way to one whose issuer
+ * did not know it is <em>lost</em>. That is an error until a later line accounts for it.
  */
 public final class MeshSettings implements Subsystem, Gate {
     /** A host keeps at most this many lost lines. The history has all of them. */
@@ -170,7 +170,9 @@ public final class MeshSettings implements Subsystem, Gate {
         return Optional.ofNullable(inForce);
     }
 
-    /** Returns the lost lines that {@code winner} does not account for, and the line in force if it would become one. */
+    /**
+     * Returns the lost lines that {@code winner} does not account for, and the line in force if it would become one.
+     */
     synchronized List<SettingsLine> lostTo(SettingsLine winner) {
         return Stream.concat(lost.stream(), inForce().stream())
                 .filter(line -> !winner.accountsFor(line))
@@ -319,13 +321,10 @@ public final class MeshSettings implements Subsystem, Gate {
                     Code.STARTING.error("this host admits no new peer until a member has sent it the mesh's settings"));
         }
         inForce()
-                .ifPresent(
-                        winner -> lost.forEach(
-                                line -> to.problem(
-                                        Code.MESH_SETTINGS
-                                                .error(loss(line, winner))
-                                                .advise(
-                                                        "make that change again with 'onlink set --all', or repeat a present value to accept the loss"))));
+                .ifPresent(winner -> lost.forEach(line -> to.problem(Code.MESH_SETTINGS
+                        .error(loss(line, winner))
+                        .advise("make that change again with 'onlink set --all',"
+                                + " or repeat a present value to accept the loss"))));
         if (inForce == null || inForce.values().equals(MeshValues.NONE)) {
             return;
         }

@@ -121,8 +121,8 @@ final class Poll {
     }
 
     /**
-     * Says so if at most half of the voters have accepted the order. Without a voter, a partition looks like a scale-in, so a
-     * competing change is only reported afterwards.
+     * Says so if at most half of the voters have accepted the order. Without a voter, a partition looks like a
+     * scale-in, so a competing change is only reported afterwards.
      */
     Optional<String> minority() {
         long accepted = voters.stream()

@@ -89,8 +89,8 @@ public record SettingsLine(
     }
 
     /**
-     * Returns whether nobody has to be told that this line replaces the other one: its issuer knew the other line, or the
-     * values are equal. A line from before the start of a full {@link #past} is assumed to be known.
+     * Returns whether nobody has to be told that this line replaces the other one: its issuer knew the other line, or
+     * the values are equal. A line from before the start of a full {@link #past} is assumed to be known.
      */
     boolean accountsFor(SettingsLine other) {
         return values.equals(other.values)

@@ -58,7 +58,10 @@ public final class SettingsOrders implements Passenger {
     private String toldOf = "";
     private int asking;
 
-    /** What other hosts have reported while this host had {@code line}: their newest attempt, a rival draft, and lost lines. */
+    /**
+     * What other hosts have reported while this host had {@code line}: their newest attempt, a rival draft, and lost
+     * lines.
+     */
     private record Contest(Optional<SettingsLine> line, int attempt, boolean hasRival, List<String> lost) {}
 
     public SettingsOrders(MeshSettings settings, Consequences consequences, Random random) {
