@@ -84,6 +84,10 @@ public final class MeshSettings implements Subsystem, Gate {
             enforce(line);
         });
         promise = file.last().size() > 2 ? SettingsLine.read(file.last().get(2)).orElse(null) : null;
+        if (promise != null && promise.serial() > nextSerial()) {
+            // A draft from before the mesh had an authority would outrank the authority's lines.
+            promise = null;
+        }
         lost = file.last().stream()
                 .skip(3)
                 .flatMap(text -> SettingsLine.read(text).stream())

@@ -21,11 +21,17 @@ import java.util.function.Consumer;
 
 /** Has the agent check and issue a change of the mesh's settings, and signs it if this host has the authority's key. */
 public final class Issuer {
+    /** A directory from a backup may lack this many of the authority's changes. */
+    private static final long MAX_LEAP = 1000;
+
     private final Invocation call;
     private final SignedJobs jobs;
     private final SettingsClient client;
     private final SettingsState state;
     private final SettingsChange.Mode mode;
+
+    /** The authority signs no higher serial, so that no agent can make it use up those that last. */
+    private final long highest;
 
     /** The authority's last line, if the agent shows an earlier one or none. The agent must not undo a change so. */
     private final Optional<SettingsLine> missed;
@@ -38,13 +44,13 @@ public final class Issuer {
         Optional<SettingsLine> last =
                 signs() ? jobs.directory.orElseThrow().lastSettings(SettingsLine::parse) : Optional.empty();
         // A line that the authority has signed before must never outrank a later one, even if all hosts have lost it.
-        this.state = signs()
-                ? jobs.directory
-                        .orElseThrow()
-                        .lastSignedSettings(SettingsLine::parse)
-                        .map(told::after)
-                        .orElse(told)
-                : told;
+        Optional<SettingsLine> lastSigned =
+                signs() ? jobs.directory.orElseThrow().lastSignedSettings(SettingsLine::parse) : Optional.empty();
+        this.state = lastSigned.map(told::after).orElse(told);
+        this.highest = MAX_LEAP
+                + Math.max(
+                        SettingsLine.LASTING / 2,
+                        lastSigned.map(SettingsLine::serial).orElse(0L));
         this.missed = last.filter(signed -> told.line()
                 .filter(line -> line.equals(signed) || line.serial() > signed.serial())
                 .isEmpty());
@@ -135,8 +141,7 @@ public final class Issuer {
             return line == null || mode == SettingsChange.Mode.DRY
                     ? ""
                     : attempt(SettingsPage.issue(line, mode), call.out()::println);
-        } else if (signs() && state.serial() > SettingsLine.LASTING) {
-            // Such serials become equal at the next rotation, and an earlier line could then be replayed.
+        } else if (signs() && state.serial() > highest) {
             throw new ExitException(1, "the agent asks for a number of a change that an authority does not sign");
         } else if (state.serial() > SettingsLine.MAX_SERIAL) {
             throw new ExitException(

@@ -346,13 +346,30 @@ class MeshSettingsTest {
     void numbersOfAnUnsignedLineLeaveRoomForTheAuthority() {
         String key = hosts.mesh.firstKey.fingerprints().get(0);
         SettingsLine line = new SettingsLine(SettingsLine.LASTING, 1, key, List.of(), REQUIRE, "-");
-        Optional<Authority> authority =
-                Optional.of(Authority.parse(AuthorityKey.generate().publicPem()));
+        SettingsLine draft = new SettingsLine(SettingsLine.LASTING + 1, 1, key, List.of(), MeshValues.NONE, "-");
+        AuthorityKey.Files files = AuthorityKey.generate();
+        Optional<Authority> authority = Optional.of(Authority.parse(files.publicPem()));
 
-        ModelSettings host =
-                new ModelSettings(config(0), List.of(line.toString(), key), hosts.mesh.firstKey, authority, () -> {});
+        ModelSettings host = new ModelSettings(
+                config(0),
+                new ArrayList<>(List.of(line.toString(), key, draft.toString())),
+                hosts.mesh.firstKey,
+                authority,
+                () -> {});
 
-        assertThat(host.state().serial()).isLessThan(SettingsLine.LASTING);
+        SettingsLine next = host.state().draft(REQUIRE);
+        String signed = next.signed(AuthorityKey.parse(files.privatePem()).approve(next.statement()))
+                .toString();
+        host.orders.handle(
+                Order.newBuilder()
+                        .setStep(Order.Step.SETTINGS)
+                        .setSettings(signed)
+                        .build(),
+                hosts.host(1).name,
+                Receipt.newBuilder());
+
+        assertThat(next.serial()).isLessThan(SettingsLine.LASTING);
+        assertThat(host.state().kind()).isEqualTo(SettingsState.Kind.VALID);
     }
 
     @Test
