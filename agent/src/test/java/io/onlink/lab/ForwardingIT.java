@@ -111,7 +111,7 @@ class ForwardingIT extends OnHosts {
     @Test
     void ipipForAPrivateAddressDoesNotLeaveWithAPublicSource() throws Exception {
         connectSecondNetwork();
-        net.ip(1, "address add 198.51.100.1/24 dev eth1");
+        net.ip(1, "address add 198.51.100.1/32 dev lo");
         shell(
                 3,
                 "nft 'table ip seen { chain in { type filter hook prerouting priority 0; ip protocol 4 counter; }; }'");

@@ -52,7 +52,7 @@ public final class OtherNics implements Protection, Subsystem {
     private static final NftChain LEAVING = new NftChain("leaving", NftUapi.NF_INET_POST_ROUTING, 300);
 
     private static final List<Prefix> PRIVATE = Stream.of(
-                    "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10")
+                    "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "169.254.0.0/16", "192.0.2.0/24")
             .map(Prefix::parse)
             .toList();
 
@@ -138,7 +138,6 @@ public final class OtherNics implements Protection, Subsystem {
 
     private static List<Ipv4> publicIps(Dump dump) {
         return dump.links().stream()
-                .filter(link -> !link.isHostOnly())
                 .flatMap(link -> link.addresses().stream())
                 .map(Link.Address::local)
                 .filter(Ipv4::crossesInternet)
