@@ -271,6 +271,11 @@ final class Rejoin {
             beginChange();
             keys.write(Fact.PUBLIC_IP, List.of());
         }
+        Optional<Ipv4> reachedAt = nat.reachedAt().filter(Ipv4::isPublic);
+        if (changed && config.autoPublicIp() && reachedAt.isPresent()) {
+            // A backup may have an earlier address. With that and a new node key, peers would wait for the old host.
+            keys.writePublicIp(reachedAt.get());
+        }
         boolean missing = !seen.isEmpty() && !config.isSet(Setting.PUBLIC_IP);
         Map<Setting, String> edits = new EnumMap<>(Setting.class);
         if ((wrong || missing) && !settings.isGiven(Setting.PUBLIC_IP)) {
