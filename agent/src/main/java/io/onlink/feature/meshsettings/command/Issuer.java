@@ -18,10 +18,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Has the agent check and issue a change of the mesh's settings, and signs it if this host has the authority's key. */
 public final class Issuer {
-    /** A directory from a backup may lack this many of the authority's changes. */
+    /** A new serial may exceed the highest one that is known to be signed by this much. */
     private static final long MAX_LEAP = 1000;
 
     private final Invocation call;
@@ -33,7 +34,7 @@ public final class Issuer {
     /** The authority signs no higher serial, so that no agent can make it use up those that last. */
     private final long highest;
 
-    /** The authority's last line, if the agent shows an earlier one or none. The agent must not undo a change so. */
+    /** The authority's last line, unless the agent shows it or a later signed one. No agent may undo a change. */
     private final Optional<SettingsLine> missed;
 
     public Issuer(Invocation call) throws ConfigException, ExitException {
@@ -47,13 +48,14 @@ public final class Issuer {
         Optional<SettingsLine> lastSigned =
                 signs() ? jobs.directory.orElseThrow().lastSignedSettings(SettingsLine::parse) : Optional.empty();
         this.state = lastSigned.map(told::after).orElse(told);
+        Optional<SettingsLine> verified = told.line().filter(this::isSigned);
         this.highest = MAX_LEAP
-                + Math.max(
-                        SettingsLine.LASTING / 2,
-                        lastSigned.map(SettingsLine::serial).orElse(0L));
-        this.missed = last.filter(signed -> told.line()
-                .filter(line -> line.equals(signed) || line.serial() > signed.serial())
-                .isEmpty());
+                + Stream.concat(lastSigned.stream(), verified.stream())
+                        .mapToLong(SettingsLine::serial)
+                        .reduce(SettingsLine.LASTING / 2, Math::max);
+        this.missed =
+                last.filter(signed -> verified.filter(line -> line.equals(signed) || line.serial() > signed.serial())
+                        .isEmpty());
         this.mode = call.has(Options.DRY_RUN)
                 ? SettingsChange.Mode.DRY
                 : call.has(Options.ANYWAY) ? SettingsChange.Mode.FORCE : SettingsChange.Mode.SAFE;
@@ -72,10 +74,12 @@ public final class Issuer {
     private boolean isTrusted() {
         return missed.isEmpty()
                 && state.kind() != SettingsState.Kind.ORPHAN
-                && state.line()
-                        .filter(line ->
-                                !jobs.signs() || jobs.approve(line.statement()).equals(line.approval()))
-                        .isPresent();
+                && state.line().filter(this::isSigned).isPresent();
+    }
+
+    /** Without an authority, every line counts as signed. */
+    private boolean isSigned(SettingsLine line) {
+        return !signs() || jobs.approve(line.statement()).equals(line.approval());
     }
 
     /**
