@@ -20,7 +20,6 @@ import io.onlink.core.status.Report;
 import io.onlink.feature.access.command.DroppedRules;
 import io.onlink.feature.meshsettings.MeshValues;
 import io.onlink.feature.meshsettings.command.Issuer;
-import io.onlink.feature.meshsettings.command.SettingsClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -75,7 +74,12 @@ public final class SetAllCommand {
     }
 
     private void move(Setting setting) throws ConfigException, ExitException {
-        Config own = SettingsClient.withMesh(own());
+        Config own = own();
+        moved.add(setting);
+        // Any other value comes from the mesh already. The agent's word for it must not get a signature.
+        if (MeshValues.SETTINGS.contains(setting) && !MeshValues.isOwn(own, setting)) {
+            return;
+        }
         add(new Assignment(setting, "", List.of(own.text(setting).split(",", -1))), "set " + setting.key() + "=VALUE");
         String here = MeshWide.settings(own).get(setting.key());
         List<NodeName> differing = otherHosts().stream()
@@ -92,7 +96,6 @@ public final class SetAllCommand {
                             + "; make it equal as 'onlink members' advises, or give " + setting.key()
                             + "=VALUE\nNothing was changed on any host.");
         }
-        moved.add(setting);
     }
 
     private List<Answers.OtherHost> otherHosts() throws ConfigException {
@@ -101,7 +104,7 @@ public final class SetAllCommand {
 
     private int run() throws ConfigException, ExitException {
         outcome.put("changes", List.of());
-        if (assignments.isEmpty()) {
+        if (assignments.isEmpty() && moved.isEmpty()) {
             throw ExitException.config(call.command().name()
                     + ": --all needs one of the settings access, allow, service-hosts and encrypt");
         }

@@ -47,7 +47,7 @@ public record MeshValues(Map<String, String> byKey) {
     }
 
     /** Returns whether the host keeps its own value of this setting. */
-    static boolean isOwn(Config host, Setting setting) {
+    public static boolean isOwn(Config host, Setting setting) {
         // A host with enforce and an empty list denies all traffic, so the mesh's list would open it.
         boolean ownRules = host.isSet(Setting.ACCESS) || !host.sharedRules().isEmpty();
         return host.isSet(setting) || (ownRules && (setting == Setting.ACCESS || setting == Setting.ALLOW));

@@ -37,6 +37,9 @@ public final class Issuer {
     /** The authority's last line, unless the agent shows it or a later signed one. No agent may undo a change. */
     private final Optional<SettingsLine> missed;
 
+    /** Whether the authority has signed a line after the agent's. That line may still turn up and win. */
+    private final boolean isLineOutstanding;
+
     public Issuer(Invocation call) throws ConfigException, ExitException {
         this.call = call;
         this.jobs = new SignedJobs(call);
@@ -56,6 +59,8 @@ public final class Issuer {
         this.missed =
                 last.filter(signed -> verified.filter(line -> line.equals(signed) || line.serial() > signed.serial())
                         .isEmpty());
+        this.isLineOutstanding = lastSigned.map(SettingsLine::serial).orElse(0L)
+                > verified.map(SettingsLine::serial).orElse(0L);
         this.mode = call.has(Options.DRY_RUN)
                 ? SettingsChange.Mode.DRY
                 : call.has(Options.ANYWAY) ? SettingsChange.Mode.FORCE : SettingsChange.Mode.SAFE;
@@ -113,6 +118,7 @@ public final class Issuer {
     /** Returns whether the mesh has these values already, so that no new line is needed. */
     public boolean has(MeshValues values) {
         return values.equals(present())
+                && !isLineOutstanding
                 && state.kind() != SettingsState.Kind.CONTESTED
                 && (isTrusted() || (state.line().isEmpty() && missed.isEmpty()));
     }
@@ -138,6 +144,10 @@ public final class Issuer {
                     : "";
             if (!error.isEmpty()) {
                 throw refusal(error);
+            }
+            if (signs() && line != null && mode != SettingsChange.Mode.DRY) {
+                // The command that issued this line may have ended before it could record that.
+                jobs.directory.orElseThrow().keepSettings(line.toString());
             }
             call.out()
                     .println("the mesh already has these settings"
