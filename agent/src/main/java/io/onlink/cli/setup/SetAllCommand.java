@@ -74,13 +74,21 @@ public final class SetAllCommand {
     }
 
     private void move(Setting setting) throws ConfigException, ExitException {
-        Config own = own();
-        moved.add(setting);
-        // Any other value comes from the mesh already. The agent's word for it must not get a signature.
-        if (MeshValues.SETTINGS.contains(setting) && !MeshValues.isOwn(own, setting)) {
-            return;
+        List<String> flags = AgentLookup.flags(call);
+        Config named = new ConfigReader().read(flags, call.environment());
+        Config own = SettingsClient.withMesh(named);
+        String withValue = setting.key() + "=VALUE";
+        // The authority signs no value that only an agent names, be it as a flag or as the mesh's value.
+        if (!MeshValues.SETTINGS.contains(setting) || MeshValues.isOwn(named, setting)) {
+            add(new Assignment(setting, "", List.of(named.text(setting).split(",", -1))), "set " + withValue);
+            if (!flags.equals(call.flags()) && new SignedJobs(call).signs()) {
+                throw ExitException.config("the authority does not sign the flags of an agent; give " + withValue);
+            }
+        } else if (!own.isFromMesh(setting == Setting.ALLOW ? Setting.ACCESS : setting)) {
+            throw ExitException.config(
+                    setting.key() + ": neither this host nor the mesh has a value; give " + withValue);
         }
-        add(new Assignment(setting, "", List.of(own.text(setting).split(",", -1))), "set " + setting.key() + "=VALUE");
+        moved.add(setting);
         String here = MeshWide.settings(own).get(setting.key());
         List<NodeName> differing = otherHosts().stream()
                 .filter(host -> here != null
