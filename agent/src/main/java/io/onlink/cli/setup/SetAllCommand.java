@@ -20,6 +20,8 @@ import io.onlink.core.status.Report;
 import io.onlink.feature.access.command.DroppedRules;
 import io.onlink.feature.meshsettings.MeshValues;
 import io.onlink.feature.meshsettings.command.Issuer;
+import io.onlink.feature.meshsettings.command.SettingsClient;
+import io.onlink.feature.rotation.command.SignedJobs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
