@@ -12,16 +12,19 @@ import io.onlink.command.call.Outcome;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.Answers;
 import io.onlink.command.system.HostSettings;
+import io.onlink.command.system.SettingsLock;
 import io.onlink.control.MeshWide;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Problem;
 import io.onlink.core.status.Report;
 import io.onlink.feature.access.command.DroppedRules;
+import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.feature.meshsettings.MeshValues;
 import io.onlink.feature.meshsettings.command.Issuer;
 import io.onlink.feature.meshsettings.command.SettingsClient;
 import io.onlink.feature.rotation.command.SignedJobs;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -88,7 +91,7 @@ public final class SetAllCommand {
             }
         } else if (!own.isFromMesh(setting == Setting.ALLOW ? Setting.ACCESS : setting)) {
             throw ExitException.config(
-                    setting.key() + ": neither this host nor the mesh has a value; give " + withValue);
+                    setting.key() + ": this host has no value of its own or from the mesh; give " + withValue);
         }
         moved.add(setting);
         String here = MeshWide.settings(own).get(setting.key());
@@ -118,7 +121,19 @@ public final class SetAllCommand {
             throw ExitException.config(call.command().name()
                     + ": --all needs one of the settings access, allow, service-hosts and encrypt");
         }
-        Issuer issuer = new Issuer(call);
+        // Without the lock, an agent could stall one signed change until a second has ended, and then undo that one.
+        AuthorityDirectory authority = new SignedJobs(call)
+                .directory
+                .filter(directory -> Files.isWritable(directory.path()))
+                .orElse(null);
+        SettingsLock lock =
+                authority == null ? null : authority.lock(call.streams().err());
+        try (lock) {
+            return change(new Issuer(call));
+        }
+    }
+
+    private int change(Issuer issuer) throws ConfigException, ExitException {
         MeshValues before = issuer.present();
         MeshValues after = values(issuer);
         boolean drops = !Assignment.editsList(assignments, Setting.ALLOW)
