@@ -186,7 +186,11 @@ public final class MeshSettings implements Subsystem, Gate {
 
     /** Describes to a user what the line {@code loser} loses to {@code winner}. */
     static String loss(SettingsLine loser, SettingsLine winner) {
-        return "change " + loser.serial() + " of the mesh's settings gives way to a competing change: "
+        return "change " + loser.serial() + " of the mesh's settings "
+                + (winner.mayHaveForgotten(loser)
+                        ? "may be lost, because it is too old to tell whether change " + winner.serial()
+                                + " builds on it: "
+                        : "gives way to a competing change: ")
                 + loser.values().readable().changesTo(winner.values().readable());
     }
 
@@ -214,7 +218,7 @@ public final class MeshSettings implements Subsystem, Gate {
             return;
         }
         MeshValues before = inForce().map(SettingsLine::values).orElse(MeshValues.NONE);
-        boolean displaces = inForce != null && !offered.accountsFor(inForce);
+        boolean displaces = inForce != null && !offered.accountsFor(inForce) && !offered.mayHaveForgotten(inForce);
         lost = lostTo(offered);
         // The numbers of another mesh say nothing about the drafts of this one.
         promise = offered.serial() < nextSerial() - 1 ? null : promise;

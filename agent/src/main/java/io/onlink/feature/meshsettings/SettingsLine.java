@@ -90,12 +90,15 @@ public record SettingsLine(
 
     /**
      * Returns whether nobody has to be told that this line replaces the other one: its issuer knew the other line, or
-     * the values are equal. A line from before the start of a full {@link #past} is assumed to be known.
+     * the values are equal.
      */
     boolean accountsFor(SettingsLine other) {
-        return values.equals(other.values)
-                || past.contains(other.id())
-                || (past.size() == MAX_PAST && serial - other.serial > MAX_PAST / 2);
+        return values.equals(other.values) || past.contains(other.id());
+    }
+
+    /** Returns whether the other line is so old that it may be missing from {@link #past} only for lack of room. */
+    boolean mayHaveForgotten(SettingsLine other) {
+        return past.size() == MAX_PAST && serial - other.serial > MAX_PAST / 2;
     }
 
     /** Returns the serial that counts on a host that encrypts with this mesh key. */

@@ -267,7 +267,7 @@ class MeshSettingsTest {
     }
 
     @Test
-    void hostThatHasMissedAnyNumberOfChangesReportsNoLoss() {
+    void hostThatHasMissedMoreChangesThanALineListsSaysThatItCannotTell() {
         hosts = new SettingsMesh(1, 1, Optional.empty(), true);
         List<SettingsLine> lines = new ArrayList<>();
         for (int change = 1; change <= 250; change++) {
@@ -289,7 +289,26 @@ class MeshSettingsTest {
             back.orders.handle(newest, hosts.host(0).name, Receipt.newBuilder());
             assertThat(back.state().serial()).isEqualTo(251);
             assertThat(back.status()).doesNotContain("competing");
+            assertThat(back.status().contains("may be lost")).isEqualTo(old.serial() < 50);
         }
+    }
+
+    @Test
+    void lossIsReportedHoweverManyChangesTheWinnerHasMade() {
+        hosts.host(0).side = 1;
+        hosts.mesh.run(MINUTE);
+        hosts.ended(hosts.allow(hosts.host(0), "a:all", Mode.FORCE));
+        for (int change = 1; change <= 210; change++) {
+            hosts.ended(hosts.set(
+                    hosts.host(1), MeshValues.NONE.with(Setting.ALLOW, List.of("b:tcp/" + change)), Mode.SAFE));
+        }
+        hosts.host(0).side = 0;
+        hosts.mesh.run(MINUTE);
+
+        assertThat(hosts.of(hosts.host(0)).status()).contains("may be lost", "loses a:all");
+        assertThat(allow(1, WEB).output).contains("may be lost", "loses a:all");
+        assertThat(allow(1, WEB).status).isZero();
+        assertThat(hosts.of(hosts.host(0)).status()).doesNotContain("may be lost");
     }
 
     @Test
