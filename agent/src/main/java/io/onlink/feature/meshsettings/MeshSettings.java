@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * did not know it is <em>lost</em>. That is an error until a later line accounts for it.
  */
 public final class MeshSettings implements Subsystem, Gate {
-    /** A host keeps at most this many lost lines. The history has all of them. */
+    /** A host keeps the newest lost lines, up to this many. The history has all of them. */
     static final int MAX_LOST = 8;
 
     private final LiveConfig settings;
@@ -178,7 +178,7 @@ public final class MeshSettings implements Subsystem, Gate {
      * Returns the lost lines that {@code winner} does not account for, and the line in force if it would become one.
      */
     synchronized List<SettingsLine> lostTo(SettingsLine winner) {
-        return Stream.concat(lost.stream(), inForce().stream())
+        return Stream.concat(inForce().stream(), lost.stream())
                 .filter(line -> !winner.accountsFor(line))
                 .limit(MAX_LOST)
                 .toList();
@@ -218,7 +218,12 @@ public final class MeshSettings implements Subsystem, Gate {
             return;
         }
         MeshValues before = inForce().map(SettingsLine::values).orElse(MeshValues.NONE);
-        boolean displaces = inForce != null && !offered.accountsFor(inForce) && !offered.mayHaveForgotten(inForce);
+        String displaces = inForce()
+                .filter(own -> !offered.accountsFor(own))
+                .map(own -> offered.mayHaveForgotten(own)
+                        ? " may replace a competing change"
+                        : " replaces a competing change")
+                .orElse("");
         lost = lostTo(offered);
         // The numbers of another mesh say nothing about the drafts of this one.
         promise = offered.serial() < nextSerial() - 1 ? null : promise;
@@ -229,7 +234,7 @@ public final class MeshSettings implements Subsystem, Gate {
                 HistoryEvent.What.MESH_SETTINGS,
                 from.text(),
                 "change " + offered.serial() + " of the mesh's settings"
-                        + (displaces ? " replaces a competing change" : "") + ", received from " + from + ": "
+                        + displaces + ", received from " + from + ": "
                         + before.readable().changesTo(offered.values().readable()),
                 Map.of("serial", Long.toString(offered.serial())));
         passSoon.run();

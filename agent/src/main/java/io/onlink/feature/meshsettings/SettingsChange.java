@@ -165,10 +165,10 @@ public final class SettingsChange {
         });
     }
 
-    /** Every failure begins with this text, because the next command accounts for these losses without showing them. */
+    /** Every failure begins with this text, because the next command accounts for these losses without a refusal. */
     private static String losses(Poll poll) {
-        List<String> losses = poll.lines(receipt ->
-                SettingsOrders.losses(receipt).map(loss -> loss.group(2)).collect(Collectors.joining("\n")));
+        List<String> losses = poll.lines(
+                receipt -> Loss.in(receipt.getLosses()).map(Loss::text).collect(Collectors.joining("\n")));
         return losses.isEmpty()
                 ? ""
                 : shown(losses) + "\nto go on from the present values, run the command again on this host\n";

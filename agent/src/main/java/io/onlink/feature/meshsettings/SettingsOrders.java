@@ -18,12 +18,11 @@ import io.onlink.proto.v1.Signed;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +42,6 @@ public final class SettingsOrders implements Passenger {
     /** The IDs of lost lines must leave room in a new line for those of its predecessors. */
     private static final int MOST_REMEMBERED = 32;
 
-    private static final Pattern LOSS = Pattern.compile("^(" + SettingsLine.ID + ") (.+)$", Pattern.MULTILINE);
-
     final MeshSettings settings;
     private final Consequences consequences;
     private final Ring ring;
@@ -62,7 +59,7 @@ public final class SettingsOrders implements Passenger {
      * What other hosts have reported while this host had {@code line}: their newest attempt, a rival draft, and lost
      * lines.
      */
-    private record Contest(Optional<SettingsLine> line, int attempt, boolean hasRival, List<String> lost) {}
+    private record Contest(Optional<SettingsLine> line, int attempt, boolean hasRival, List<Loss> lost) {}
 
     public SettingsOrders(MeshSettings settings, Consequences consequences, Random random) {
         this.settings = settings;
@@ -131,36 +128,30 @@ public final class SettingsOrders implements Passenger {
 
     private void reportLoss(SettingsLine winner, Receipt.Builder receipt) {
         receipt.setLosses(settings.lostTo(winner).stream()
-                .map(line -> line.id() + " " + MeshSettings.loss(line, winner))
+                .map(line -> new Loss(line.id(), MeshSettings.loss(line, winner)).toString())
                 .collect(Collectors.joining("\n")));
-    }
-
-    /** Returns the losses that a receipt reports, each as an ID and a text. */
-    static Stream<MatchResult> losses(Receipt receipt) {
-        return LOSS.matcher(receipt.getLosses()).results();
     }
 
     /** Notes what the receipts of a change say about other drafts and lost lines. */
     void learn(Collection<Receipt> receipts, boolean rival) {
         int attempt = receipts.stream().mapToInt(Receipt::getAttempt).max().orElse(0);
+        Set<String> ids = new HashSet<>();
         contest = new Contest(
                 settings.line(),
                 Math.min(attempt, SettingsLine.MAX_ATTEMPT),
                 rival || contest().filter(Contest::hasRival).isPresent(),
                 Stream.concat(
                                 receipts.stream()
-                                        .flatMap(SettingsOrders::losses)
-                                        .map(loss -> loss.group(1))
-                                        .distinct()
+                                        .flatMap(receipt -> Loss.in(receipt.getLosses()))
+                                        .filter(loss -> ids.add(loss.id()))
                                         .limit(MeshSettings.MAX_LOST),
-                                reportedLosses().stream())
-                        .distinct()
+                                reportedLosses().stream().filter(loss -> ids.add(loss.id())))
                         .limit(MOST_REMEMBERED)
                         .toList());
     }
 
-    /** Returns the IDs of the lost lines that a command on this host has shown to its user. Any thread may ask. */
-    List<String> reportedLosses() {
+    /** Returns the losses that hosts have reported to a command on this host. Any thread may ask. */
+    List<Loss> reportedLosses() {
         return contest().map(Contest::lost).orElse(List.of());
     }
 

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * What an agent tells commands about the mesh's settings.
  *
  * @param line the line in force on that host
  * @param serial together with {@code attempt} and {@code key}, this begins the next line
- * @param lost the IDs of the lost lines that a command has reported, so that the next line accounts for them
+ * @param lost the lost lines that hosts have reported to a command; the next line accounts for them
  */
 public record SettingsState(
-        Optional<SettingsLine> line, Kind kind, long serial, int attempt, String key, List<String> lost) {
+        Optional<SettingsLine> line, Kind kind, long serial, int attempt, String key, List<Loss> lost) {
     /** Whether the line can be repeated, or be built on. */
     public enum Kind {
         VALID,
@@ -29,22 +29,20 @@ public record SettingsState(
 
     /** Reads what {@link #toString} has written, and throws an {@link IllegalArgumentException} for any other text. */
     public static SettingsState parse(String text) {
-        Matcher parts = Pattern.compile("([A-Z]+) ([0-9]{1,19}) ([0-9]{1,9}) ([0-9a-f]{8}) (\\S+)\n(.+)\n?")
+        Matcher parts = Pattern.compile("([A-Z]+) ([0-9]{1,19}) ([0-9]{1,9}) ([0-9a-f]{8})\n(.+)((?s).*)")
                 .matcher(text);
         if (!parts.matches()) {
             throw new IllegalArgumentException("this is no state of the mesh's settings");
         }
         return new SettingsState(
-                parts.group(6).equals(KnownNode.NONE)
+                parts.group(5).equals(KnownNode.NONE)
                         ? Optional.empty()
-                        : Optional.of(SettingsLine.parse(parts.group(6))),
+                        : Optional.of(SettingsLine.parse(parts.group(5))),
                 Kind.valueOf(parts.group(1)),
                 Long.parseLong(parts.group(2)),
                 Integer.parseInt(parts.group(3)),
                 parts.group(4),
-                Stream.of(parts.group(5).split(",", -1))
-                        .filter(id -> id.matches(SettingsLine.ID))
-                        .toList());
+                Loss.in(parts.group(6)).toList());
     }
 
     public MeshValues values() {
@@ -63,7 +61,7 @@ public record SettingsState(
 
     /** Does the same for values that build on {@code base}, which the agent may lack. */
     public SettingsLine draft(MeshValues values, Optional<SettingsLine> base) {
-        List<String> past = new ArrayList<>(lost);
+        List<String> past = new ArrayList<>(lost.stream().map(Loss::id).toList());
         base.ifPresent(known -> {
             past.add(known.id());
             past.addAll(known.past());
@@ -78,7 +76,7 @@ public record SettingsState(
 
     @Override
     public String toString() {
-        return kind + " " + serial + " " + attempt + " " + key + " " + SettingsLine.text(lost) + "\n"
-                + SettingsLine.text(line);
+        return kind + " " + serial + " " + attempt + " " + key + "\n" + SettingsLine.text(line)
+                + lost.stream().map(loss -> "\n" + loss).collect(Collectors.joining());
     }
 }

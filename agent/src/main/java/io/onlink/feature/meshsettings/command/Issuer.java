@@ -7,6 +7,7 @@ import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.KeyJob;
+import io.onlink.core.status.Problem;
 import io.onlink.feature.meshsettings.MeshValues;
 import io.onlink.feature.meshsettings.SettingsChange;
 import io.onlink.feature.meshsettings.SettingsLine;
@@ -186,9 +187,8 @@ public final class Issuer {
                 .println((mode == SettingsChange.Mode.DRY ? "the change would be: " : "change " + draft.serial() + ": ")
                         + present().changesTo(values));
         summary.forEach(call.out()::println);
-        if (!state.lost().isEmpty()) {
-            call.out().println("note: this change accepts the loss that an earlier command has reported");
-        }
+        // The command that was refused for these losses may have been interrupted before it could show them.
+        state.lost().forEach(loss -> call.out().println("note: this accepts that " + Problem.printable(loss.text())));
         return error;
     }
 

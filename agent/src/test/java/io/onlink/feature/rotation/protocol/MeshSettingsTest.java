@@ -228,8 +228,25 @@ class MeshSettingsTest {
 
         assertThat(hosts.of(hosts.host(0)).status()).contains("loses h0:all", "loses h1:all");
         assertThat(allow(4, WEB).output).contains("loses h0:all", "loses h1:all");
+        assertThat(SettingsState.parse(hosts.of(hosts.host(4)).state() + "\n").lost())
+                .hasSize(2)
+                .allMatch(loss -> loss.text().matches(".*loses h[01]:all.*"));
         assertThat(allow(4, WEB).status).isZero();
         assertThat(losers()).isEmpty();
+    }
+
+    @Test
+    void newestLossIsReportedWhenTheListOfLossesIsFull() {
+        ModelSettings host = hosts.of(hosts.host(0));
+        for (int serial = 1; serial <= 10; serial++) {
+            MeshValues values = MeshValues.NONE.with(Setting.ALLOW, List.of("h" + serial + ":all"));
+            SettingsLine rival = new SettingsLine(serial, 1, host.state().key(), List.of(), values, "-");
+            Order.Builder order =
+                    Order.newBuilder().setStep(Order.Step.SETTINGS).setSettings(rival.toString());
+            host.orders.handle(order.build(), hosts.host(1).name, Receipt.newBuilder());
+        }
+
+        assertThat(host.status()).contains("loses h9:all", "loses h2:all").doesNotContain("loses h1:all");
     }
 
     private List<ModelHost> losers() {
