@@ -35,6 +35,12 @@ public final class AddressCheck {
     private static final int MAX_ANSWERS = 64;
 
     /**
+     * A host that advertises no public address, as behind a NAT gateway, stops asking after this many answered checks.
+     * One is too few, because a busy member may connect only after the check has ended.
+     */
+    private static final int ENOUGH_CHECKS = 3;
+
+    /**
      * A member sees this host at {@code address}, which differs from the advertised address.
      *
      * @param member the address of that member
@@ -70,7 +76,7 @@ public final class AddressCheck {
     private final Set<Ipv4> privateSenders = new HashSet<>();
     private Duration retry = FIRST;
     private boolean heard;
-    private boolean answered;
+    private int answered;
     private boolean asking;
 
     AddressCheck(Contact advertised, Site site, Mesh mesh, Consumer<Optional<Finding>> result) {
@@ -107,8 +113,8 @@ public final class AddressCheck {
     }
 
     private void check() {
-        // A host that advertises no public address, as behind a NAT gateway, stops asking after the first answer.
-        boolean settled = isReached() || (answered && site.nat().isEmpty() && !mesh.isAlone());
+        boolean settled =
+                isReached() || (answered >= ENOUGH_CHECKS && site.nat().isEmpty() && !mesh.isAlone());
         List<Contact> members = settled ? List.of() : mesh.witnesses();
         heard = false;
         privateSenders.clear();
@@ -140,7 +146,7 @@ public final class AddressCheck {
     }
 
     private void conclude(List<Sighting> seen) {
-        answered |= !seen.isEmpty();
+        answered += seen.isEmpty() ? 0 : 1;
         if (isReached() || seen.stream().anyMatch(one -> one.address().equals(advertised.ip()))) {
             agree(heard || mesh.isAlone() ? PERIOD : AFTER_AGREEMENT);
             return;

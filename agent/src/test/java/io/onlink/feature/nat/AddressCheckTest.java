@@ -32,6 +32,7 @@ class AddressCheckTest implements AddressCheck.Mesh {
     private int questions;
     private boolean hidden;
     private boolean closed;
+    private boolean alone = true;
 
     @Override
     public List<Contact> witnesses() {
@@ -40,7 +41,7 @@ class AddressCheckTest implements AddressCheck.Mesh {
 
     @Override
     public boolean isAlone() {
-        return true;
+        return alone;
     }
 
     @Override
@@ -131,6 +132,26 @@ class AddressCheckTest implements AddressCheck.Mesh {
         assertThat(next(new Sighting(A, NEW, 5114, "", false))).contains(new Finding(NEW, A, false));
         assertThat(next(new Sighting(A, NEW, 40000, "", true))).contains(new Finding(NEW, A, false));
         assertThat(closed).isTrue();
+    }
+
+    @Test
+    void connectionThatComesTooLateDoesNotEndTheQuestions() {
+        advertisePrivateAddress();
+        alone = false;
+        assertThat(next(new Sighting(A, NEW, 5114, "", false))).isEmpty();
+        assertThat(next(reached(A, NEW))).contains(new Finding(NEW, A, true));
+    }
+
+    @Test
+    void hostBehindANatGatewayStopsAsking() {
+        advertisePrivateAddress();
+        alone = false;
+        for (int round = 0; round < 3; round++) {
+            assertThat(next(new Sighting(A, NEW, 40000, "", false))).isEmpty();
+        }
+        questions = 0;
+        assertThat(next(reached(A, NEW))).isEmpty();
+        assertThat(questions).isZero();
     }
 
     @Test
