@@ -126,9 +126,12 @@ public final class SettingsOrders implements Passenger {
         receipt.setRisks(String.join("\n", risks));
     }
 
-    private void reportLoss(SettingsLine winner, Receipt.Builder receipt) {
-        receipt.setLosses(settings.lostTo(winner).stream()
-                .map(line -> new Loss(line.id(), MeshSettings.loss(line, winner)).toString())
+    /** A line that is lost already is compared with the one in force, so that the text stays true for later drafts. */
+    private void reportLoss(SettingsLine next, Receipt.Builder receipt) {
+        SettingsLine inForce = settings.inForce().orElse(next);
+        receipt.setLosses(settings.lostTo(next).stream()
+                .map(line ->
+                        new Loss(line.id(), MeshSettings.loss(line, line.equals(inForce) ? next : inForce)).toString())
                 .collect(Collectors.joining("\n")));
     }
 

@@ -162,6 +162,8 @@ public final class Issuer {
             throw new ExitException(
                     1, "a member has used up the numbers of changes; remove that host, or run 'onlink key rotate'");
         }
+        // The command that was refused for these losses may have been interrupted before it could show them.
+        state.lost().forEach(loss -> call.out().println("note: as found before, " + Problem.printable(loss.text())));
         List<String> summary = new ArrayList<>();
         SettingsLine draft = state.draft(values, missed.or(state::line));
         String error = check(draft, mode, summary);
@@ -187,8 +189,6 @@ public final class Issuer {
                 .println((mode == SettingsChange.Mode.DRY ? "the change would be: " : "change " + draft.serial() + ": ")
                         + present().changesTo(values));
         summary.forEach(call.out()::println);
-        // The command that was refused for these losses may have been interrupted before it could show them.
-        state.lost().forEach(loss -> call.out().println("note: this accepts that " + Problem.printable(loss.text())));
         return error;
     }
 

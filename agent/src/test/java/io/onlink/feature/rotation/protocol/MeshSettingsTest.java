@@ -227,7 +227,10 @@ class MeshSettingsTest {
         restart(0, "");
 
         assertThat(hosts.of(hosts.host(0)).status()).contains("loses h0:all", "loses h1:all");
-        assertThat(allow(4, WEB).output).contains("loses h0:all", "loses h1:all");
+        assertThat(allow(4, WEB).output)
+                .contains("loses h0:all", "loses h1:all")
+                .as("a loss is described by the line that has won, not by the draft")
+                .doesNotContain(WEB);
         assertThat(SettingsState.parse(hosts.of(hosts.host(4)).state() + "\n").lost())
                 .hasSize(2)
                 .allMatch(loss -> loss.text().matches(".*loses h[01]:all.*"));
