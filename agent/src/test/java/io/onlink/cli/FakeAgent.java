@@ -90,6 +90,9 @@ final class FakeAgent implements AutoCloseable {
     /** The agent runs this before each answer, so that a test can act while a command runs. */
     volatile Runnable beforeAnswer = () -> {};
 
+    /** These pages replace the honest answers, by path. */
+    final Map<String, String> lies = new ConcurrentHashMap<>();
+
     final Exclusions exclusions;
     final Path authority;
 
@@ -187,6 +190,9 @@ final class FakeAgent implements AutoCloseable {
 
     private String answer(String page) throws IOException {
         beforeAnswer.run();
+        if (lies.containsKey(page)) {
+            return lies.get(page);
+        }
         if (page.startsWith("/v1/keys/")) {
             transcript = job(page.substring("/v1/keys/".length()));
             return new UUID(0, 0).toString();
