@@ -123,14 +123,20 @@ public final class Workloads implements Subsystem {
         return mtu.get(fresh);
     }
 
-    /** Peers that encrypt leave room for that themselves, and an agent of 0.8.0 would subtract it a second time. */
+    /**
+     * Peers that encrypt leave room for that themselves, and an agent of 0.8.0 would subtract it a second time. But
+     * {@code auto} also encrypts to peers that leave only the room for WireGuard, and ESP in UDP needs more.
+     */
     @Override
     public Attachment offer(Attachment attachment) {
-        if (encryptsAllPairs || config.bridge().isEmpty() || attachment.mtu() == 0) {
+        if (config.bridge().isEmpty() || attachment.mtu() == 0) {
             return attachment;
         }
-        return attachment.takingIpv6Upto(
-                network(carriers.workloadMtu(attachment.mtu())).mtu());
+        int bridgeMtu = network(carriers.workloadMtu(attachment.mtu())).mtu();
+        boolean peersLeaveRoom = encryptsAllPairs
+                && (config.encrypt() != Config.Encrypt.AUTO
+                        || bridgeMtu >= attachment.mtu() - Carriers.ENCRYPTION_ROOM);
+        return peersLeaveRoom ? attachment : attachment.takingIpv6Upto(bridgeMtu);
     }
 
     private Network network(int fresh) {
