@@ -126,13 +126,19 @@ public final class SettingsOrders implements Passenger {
         receipt.setRisks(String.join("\n", risks));
     }
 
-    /** A line that is lost already is compared with the one in force, so that the text stays true for later drafts. */
     private void reportLoss(SettingsLine next, Receipt.Builder receipt) {
-        SettingsLine inForce = settings.inForce().orElse(next);
         receipt.setLosses(settings.lostTo(next).stream()
-                .map(line ->
-                        new Loss(line.id(), MeshSettings.loss(line, line.equals(inForce) ? next : inForce)).toString())
+                .map(line -> new Loss(line.id(), describeLoss(line)).toString())
                 .collect(Collectors.joining("\n")));
+    }
+
+    /** The text does not depend on the draft, because a later command with other values prints it again. */
+    private String describeLoss(SettingsLine line) {
+        return settings.inForce()
+                .filter(winner -> !winner.equals(line))
+                .map(winner -> MeshSettings.loss(line, winner))
+                .orElseGet(() -> "change " + line.serial() + " of an earlier mesh key or authority gives way; it has "
+                        + line.values().readable());
     }
 
     /** Notes what the receipts of a change say about other drafts and lost lines. */
