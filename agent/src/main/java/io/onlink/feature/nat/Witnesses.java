@@ -29,10 +29,7 @@ record Witnesses(GossipSettings settings, GossipSockets sockets, Membership memb
         List<Contact> live =
                 alive.stream().filter(this::canAnswer).map(RejoinPlaces::of).toList();
         // A changed address may be the reason why no public member is heard, so lost members are asked too.
-        Stream<Contact> known =
-                live.isEmpty() && (alive.isEmpty() || settings.site().nat().isPresent())
-                        ? unheard(alive)
-                        : live.stream();
+        Stream<Contact> known = live.isEmpty() ? unheard(alive) : live.stream();
         List<Contact> all = known.distinct().collect(Collectors.toCollection(ArrayList::new));
         Collections.shuffle(all);
         return all.stream().limit(alive.isEmpty() ? MAX_ASKED_ALONE : MAX_ASKED).toList();
