@@ -62,8 +62,8 @@ public sealed interface Change {
     }
 
     /**
-     * Replaces one of our routes, and no foreign route with the same key. The new route is appended
-     * ({@code NLM_F_CREATE|NLM_F_APPEND}) before the old one is deleted. If the new one is refused, the old one stays.
+     * Replaces one of our routes, and no foreign route with the same key. The new route is added
+     * before the old one is deleted. If the new one is refused, the old one stays.
      */
     record ReplaceRoute(Route before, Route after) implements Change {
         @Override

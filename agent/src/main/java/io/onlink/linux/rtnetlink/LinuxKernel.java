@@ -107,6 +107,7 @@ public final class LinuxKernel implements Kernel, Links {
         OptionalInt oif = links.index(tunnel);
         NetlinkError error = new NetlinkError(Errno.ENODEV, "there is no link " + tunnel);
         RouteChanges routeChanges = new RouteChanges(connection, last, oif.orElse(0), failures);
+        routeChanges.prepare(changes);
         for (Change change : changes) {
             // Routes through another link, or through a tunnel that was renamed, can still be deleted.
             if (oif.isPresent() || change.operation().equals("delete") || change instanceof Change.SetUnreachable) {
@@ -115,7 +116,7 @@ public final class LinuxKernel implements Kernel, Links {
                 failures.add(error.toFailure(change));
             }
         }
-        routeChanges.flush();
+        routeChanges.finish();
     }
 
     /**

@@ -11,13 +11,16 @@ import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.Uapi;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +28,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The kernel continues with a batch after an error. So a change that depends on an earlier one is sent only after
  * that one is confirmed.
+ *
+ * <p>When the kernel frees a route, it drops the packets of local senders that have looked it up and still wait for the
+ * CPU ({@code rt_fibinfo_free_cpus}). So a new route goes in front of the old one where that is possible, and the old
+ * one stays for a moment.
  */
 final class RouteChanges {
     private static final int ADD = Uapi.NLM_F_CREATE | Uapi.NLM_F_EXCL;
+    private static final int PREPEND = Uapi.NLM_F_CREATE;
     private static final int APPEND = Uapi.NLM_F_CREATE | Uapi.NLM_F_APPEND;
     private static final int REPLACE = Uapi.NLM_F_CREATE | Uapi.NLM_F_REPLACE;
+
+    /** A route stays this long behind its replacement, which covers several time slices of the scheduler. */
+    private static final Duration OVERLAP = Duration.ofMillis(50);
 
     private final NetlinkConnection connection;
     private final Map<Route, Deque<RouteMessage>> altered;
@@ -43,6 +54,12 @@ final class RouteChanges {
 
     /** Nexthop objects that are still in use, because the kernel rejected the replacement of a route. */
     private final Set<Long> keptNexthops = new HashSet<>();
+
+    /** The replacements whose new route goes in front of the old one. */
+    private final Set<Change.ReplaceRoute> prepended = new HashSet<>();
+
+    /** The replacements whose new route exists, and whose old route must be deleted. */
+    private final List<Change.ReplaceRoute> replaced = new ArrayList<>();
 
     /** Whether a pending change replaces a route. */
     private boolean replacing;
@@ -76,6 +93,32 @@ final class RouteChanges {
                 || change instanceof Change.DeleteNexthop;
     }
 
+    /** Finds the replacements that can take effect while their old route exists. It must precede {@link #add}. */
+    void prepare(List<Change> changes) throws KernelException {
+        for (Change change : changes) {
+            if (change instanceof Change.ReplaceRoute replace && canPrepend(replace)) {
+                prepended.add(replace);
+            }
+        }
+    }
+
+    /**
+     * A deletion takes the first route that matches, so the link or the MTU must tell the two routes apart. And the old
+     * route must be the one in use, so that a foreign route in front of it keeps its place.
+     */
+    private boolean canPrepend(Change.ReplaceRoute replace) throws KernelException {
+        Route old = replace.before();
+        if (!coexist(replace)
+                || !old.intact()
+                || (linkOf(old) == linkOf(replace.after())
+                        && old.mtu() == replace.after().mtu())) {
+            return false;
+        }
+        RouteMessage.requestMatch(connection.request(), old.dst().base());
+        return connection.ask(RouteMessage::decode, RouteMessage::isUnreachable).values().stream()
+                .anyMatch(used -> used.dst().equals(old.dst()) && used.protocol() == Route.PROTOCOL);
+    }
+
     void add(Change change) throws KernelException {
         if (change instanceof Change.DeleteNexthop delete) {
             String reason = reasonToKeep(delete.nexthop());
@@ -95,22 +138,36 @@ final class RouteChanges {
         }
     }
 
-    /**
-     * Sends the pending changes and waits for the kernel's answers. Then deletes the old routes whose replacement
-     * exists.
-     */
-    void flush() throws KernelException {
+    /** Sends the pending changes, and then deletes the old routes whose replacement exists. */
+    void finish() throws KernelException {
+        flush();
+        if (replaced.isEmpty()) {
+            return;
+        }
+        long end = System.nanoTime() + (Collections.disjoint(replaced, prepended) ? 0 : OVERLAP.toNanos());
+        while (end - System.nanoTime() > 0) {
+            LockSupport.parkNanos(end - System.nanoTime());
+        }
+        for (int first = 0; first < replaced.size(); first += NetlinkConnection.BATCH) {
+            deleteReplaced(replaced.subList(first, Math.min(replaced.size(), first + NetlinkConnection.BATCH)));
+        }
+        replaced.clear();
+    }
+
+    /** Sends the pending changes and waits for the kernel's answers. */
+    private void flush() throws KernelException {
         if (pending.isEmpty()) {
             return;
         }
         Map<Integer, NetlinkError> errors = connection.execute(message -> null);
         int known = failures.size();
-        List<Change.ReplaceRoute> replaced = errors.isEmpty() && !replacing ? List.of() : evaluate(errors);
+        if (!errors.isEmpty() || replacing) {
+            evaluate(errors);
+        }
         List<Failure> conflicts = List.copyOf(failures.subList(known, failures.size()));
         pending.clear();
         replacing = false;
         writer = null;
-        deleteReplaced(replaced);
         for (Failure failure : conflicts) {
             if (failure.foreign() && failure.change() instanceof Change.AddRoute add && appendToEqual(add.route())) {
                 failures.remove(failure);
@@ -133,16 +190,15 @@ final class RouteChanges {
         return connection.execute(message -> null).isEmpty();
     }
 
-    /** Records the failures of the pending changes. Returns the replacements whose old route must be deleted. */
-    private List<Change.ReplaceRoute> evaluate(Map<Integer, NetlinkError> errors) {
-        List<Change.ReplaceRoute> replaced = new ArrayList<>();
+    /** Records the failures of the pending changes, and the replacements whose old route must be deleted. */
+    private void evaluate(Map<Integer, NetlinkError> errors) {
         for (int index = 0; index < pending.size(); index++) {
             Change change = pending.get(index);
             NetlinkError error = errors.get(index);
             if (error != null && !isAlreadyGone(change, error.errno())) {
                 failures.add(error.toFailure(change));
             }
-            if (change instanceof Change.ReplaceRoute replace && isAppended(replace)) {
+            if (change instanceof Change.ReplaceRoute replace && coexist(replace)) {
                 // EEXIST: the new route exists already.
                 if (error == null || error.errno() == Errno.EEXIST) {
                     replaced.add(replace);
@@ -151,18 +207,14 @@ final class RouteChanges {
                 }
             }
         }
-        return replaced;
     }
 
-    private void deleteReplaced(List<Change.ReplaceRoute> replaced) throws KernelException {
-        if (replaced.isEmpty()) {
-            return;
-        }
+    private void deleteReplaced(List<Change.ReplaceRoute> batch) throws KernelException {
         MessageWriter to = connection.request();
-        replaced.forEach(replace -> kernelRoute(replace.before()).writeDelete(to));
+        batch.forEach(replace -> kernelRoute(replace.before()).writeDelete(to));
         connection.execute(message -> null).forEach((index, error) -> {
             if (error.errno() != Errno.ESRCH) {
-                failures.add(error.toFailure(replaced.get(index)));
+                failures.add(error.toFailure(batch.get(index)));
             }
         });
     }
@@ -172,8 +224,8 @@ final class RouteChanges {
      * can be.
      */
     private String reasonToKeep(Nexthop nexthop) throws KernelException {
-        if (replacing) {
-            flush();
+        if (replacing || !replaced.isEmpty()) {
+            finish();
         }
         if (keptNexthops.contains(nexthop.id())) {
             return "a route still uses it, because the kernel rejected its replacement";
@@ -227,7 +279,8 @@ final class RouteChanges {
         if (change instanceof Change.AddRoute add) {
             writeRoute(to, add.route().standby() ? APPEND : ADD, add.route());
         } else if (change instanceof Change.ReplaceRoute replace) {
-            writeRoute(to, isAppended(replace) ? APPEND : REPLACE, replace.after());
+            writeRoute(
+                    to, prepended.contains(replace) ? PREPEND : coexist(replace) ? APPEND : REPLACE, replace.after());
         } else if (change instanceof Change.DeleteRoute delete) {
             kernelRoute(delete.route()).writeDelete(to);
         } else if (change instanceof Change.SetUnreachable set) {
@@ -242,10 +295,11 @@ final class RouteChanges {
     }
 
     /**
+     * Returns whether the new route is added beside the old one.
      * NLM_F_REPLACE replaces the first route with that destination and metric, which may be a foreign one. IPv6 has no
      * other way: it refuses to append a route that differs only in its MTU.
      */
-    private static boolean isAppended(Change.ReplaceRoute replace) {
+    private static boolean coexist(Change.ReplaceRoute replace) {
         return replace.after().dst().family() == Family.IPV4;
     }
 

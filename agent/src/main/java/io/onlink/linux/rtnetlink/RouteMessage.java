@@ -73,6 +73,9 @@ public record RouteMessage(
     /** Without this flag, an IPv4 look-up always names the main table. */
     private static final int RTM_F_LOOKUP_TABLE = 0x1000;
 
+    /** With this flag, a look-up answers with the entry of the table that has matched. */
+    private static final int RTM_F_FIB_MATCH = 0x2000;
+
     /** {@code IP6_RT_PRIO_USER}: the metric of an IPv6 route that is added without one. */
     private static final int IPV6_METRIC = 1024;
 
@@ -294,26 +297,31 @@ public record RouteMessage(
 
     /** Requests the route that the kernel would use for a destination ({@code ip route get}). */
     static void requestLookup(MessageWriter writer, Ip dst) {
-        startLookup(writer, dst, 0);
+        startLookup(writer, dst, 0, 0);
+    }
+
+    /** Requests the entry of the table that the kernel would use for a destination ({@code ip route get fibmatch}). */
+    static void requestMatch(MessageWriter writer, Ip dst) {
+        startLookup(writer, dst, 0, RTM_F_FIB_MATCH);
     }
 
     /** The same for a packet that arrives from this source on the link with the index {@code iif}. */
     static void requestLookup(MessageWriter writer, Ip dst, Ip source, int iif) {
-        startLookup(writer, dst, source.family().bits())
+        startLookup(writer, dst, source.family().bits(), 0)
                 .address(Uapi.RTA_SRC, source)
                 .u32(Uapi.RTA_IIF, iif);
     }
 
     /** The same for a packet that this host sends from one of its own addresses. */
     static void requestLookup(MessageWriter writer, Ip dst, Ip source) {
-        startLookup(writer, dst, source.family().bits()).address(Uapi.RTA_SRC, source);
+        startLookup(writer, dst, source.family().bits(), 0).address(Uapi.RTA_SRC, source);
     }
 
-    private static MessageWriter startLookup(MessageWriter writer, Ip dst, int sourceLength) {
+    private static MessageWriter startLookup(MessageWriter writer, Ip dst, int sourceLength, int flags) {
         return writer.start(Uapi.RTM_GETROUTE, 0)
                 .bytes(Uapi.af(dst.family()), dst.family().bits(), sourceLength, 0)
                 .bytes(0, 0, 0, 0)
-                .u32(dst.family() == Family.IPV4 ? RTM_F_LOOKUP_TABLE : 0)
+                .u32(flags | (dst.family() == Family.IPV4 ? RTM_F_LOOKUP_TABLE : 0))
                 .address(Uapi.RTA_DST, dst);
     }
 
@@ -428,6 +436,10 @@ public record RouteMessage(
             writer.u32(Uapi.RTA_PRIORITY, (int) metric);
         }
         writeMetrics(writer, dst, mtu);
+        if (mtu == 0 && !special && dst.family() == Family.IPV4) {
+            // A request without metrics would match a route with any MTU.
+            writer.nest(Uapi.RTA_METRICS, metrics -> metrics.u32(Uapi.RTAX_MTU, 0));
+        }
         if (nexthop != 0) {
             writer.u32(Uapi.RTA_NH_ID, (int) nexthop);
             return;

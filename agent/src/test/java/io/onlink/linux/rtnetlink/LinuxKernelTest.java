@@ -14,6 +14,7 @@ import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Nexthop;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.model.Table;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -206,11 +207,34 @@ class LinuxKernelTest {
                 kernel.apply(List.of(new Change.AddRoute(before)));
                 run("ip route prepend 10.42.2.0/24 dev far");
                 Route after = plain("10.42.2.0/24", "172.16.0.9");
-                assertThat(kernel.apply(List.of(new Change.ReplaceRoute(before, after))))
+                assertThat(kernel.apply(List.of(new Change.ReplaceRoute(before, after.withMtu(1400)))))
+                        .isEmpty();
+                assertThat(kernel.apply(List.of(new Change.ReplaceRoute(after.withMtu(1400), after))))
                         .isEmpty();
                 assertThat(run("ip route show")).isEqualTo("""
                         10.42.2.0/24 dev far scope link
                         10.42.2.0/24 via 172.16.0.9 dev tunl1 proto 114 onlink""");
+            }
+        });
+    }
+
+    @Test
+    void newMtuTakesEffectWhileSendersFinishWithTheOldRoute() throws Exception {
+        inside(() -> {
+            try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL)) {
+                Route before = plain("10.42.2.0/24", "172.16.0.2");
+                kernel.apply(List.of(new Change.AddRoute(before)));
+                // The new route's place in front of this one shows that it was in front of the old one.
+                run("ip route append 10.42.2.0/24 dev far");
+                long start = System.nanoTime();
+
+                assertThat(kernel.apply(List.of(new Change.ReplaceRoute(before, before.withMtu(1400)))))
+                        .isEmpty();
+
+                assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(50));
+                assertThat(run("ip route show")).isEqualTo("""
+                        10.42.2.0/24 via 172.16.0.2 dev tunl1 proto 114 onlink mtu lock 1400 advmss 1360
+                        10.42.2.0/24 dev far scope link""");
             }
         });
     }
