@@ -7,6 +7,7 @@ import io.onlink.base.thread.Job;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Trigger;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.ReconcileResult;
@@ -56,6 +57,8 @@ public final class Workloads implements Subsystem {
     /** Least time between two checks of the bridge for the log. That costs a request for each container. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private static final Set<Feature> ESP_IN_UDP = Set.of(Feature.ENCRYPT, Feature.UDP_ALWAYS);
+
     private static final Logger LOG = LoggerFactory.getLogger(Workloads.class);
 
     private final Job job = new Job("onlink-workloads", this::maintain);
@@ -74,6 +77,7 @@ public final class Workloads implements Subsystem {
     private final Set<Prefix> newRoutes = ConcurrentHashMap.newKeySet();
 
     private volatile boolean encryptsAllPairs;
+    private volatile boolean allPeersSendEspInUdp = true;
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
     private volatile @Nullable NetworkCheck bridge;
@@ -125,7 +129,7 @@ public final class Workloads implements Subsystem {
 
     /**
      * Peers that encrypt leave room for that themselves, and an agent of 0.8.0 would subtract it a second time. But
-     * {@code auto} also encrypts to peers that leave only the room for WireGuard, and ESP in UDP needs more.
+     * ESP in UDP needs more room than WireGuard, and only a peer that uses it with everybody leaves that much.
      */
     @Override
     public Attachment offer(Attachment attachment) {
@@ -133,10 +137,10 @@ public final class Workloads implements Subsystem {
             return attachment;
         }
         int bridgeMtu = network(carriers.workloadMtu(attachment.mtu())).mtu();
-        boolean peersLeaveRoom = encryptsAllPairs
-                && (config.encrypt() != Config.Encrypt.AUTO
-                        || bridgeMtu >= attachment.mtu() - Carriers.ENCRYPTION_ROOM);
-        return peersLeaveRoom ? attachment : attachment.takingIpv6Upto(bridgeMtu);
+        int expected = allPeersSendEspInUdp
+                ? carriers.workloadMtu(attachment.mtu())
+                : attachment.mtu() - Carriers.ENCRYPTION_ROOM;
+        return encryptsAllPairs && bridgeMtu >= expected ? attachment : attachment.takingIpv6Upto(bridgeMtu);
     }
 
     private Network network(int fresh) {
@@ -187,8 +191,11 @@ public final class Workloads implements Subsystem {
     }
 
     private void notePairs(List<Peer> peers) {
-        if (!peers.isEmpty() && peers.stream().allMatch(Peer::wantsEsp) != encryptsAllPairs) {
-            encryptsAllPairs = !encryptsAllPairs;
+        boolean encrypted = peers.stream().allMatch(Peer::wantsEsp);
+        boolean inUdp = peers.stream().allMatch(peer -> peer.features().containsAll(ESP_IN_UDP));
+        if (!peers.isEmpty() && (encrypted != encryptsAllPairs || inUdp != allPeersSendEspInUdp)) {
+            encryptsAllPairs = encrypted;
+            allPeersSendEspInUdp = inUdp;
             mtuChanged.run();
         }
     }

@@ -12,6 +12,11 @@ import io.onlink.core.loop.PassReport;
 import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Attachment;
+import io.onlink.core.mesh.Feature;
+import io.onlink.core.mesh.NodeName;
+import io.onlink.core.mesh.PairMode;
+import io.onlink.core.mesh.Peer;
+import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.route.ReconcileResult;
@@ -19,6 +24,7 @@ import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.extension.original.OriginalState;
+import io.onlink.feature.carrier.UdpCarriers;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
@@ -37,9 +43,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("netns")
 class WorkloadsTest {
@@ -48,6 +58,8 @@ class WorkloadsTest {
     private Workloads workloads;
     private List<Change> applied = List.of();
     private List<Link> links = List.of();
+    private List<Peer> peers = List.of();
+    private Carriers carriers = Carriers.PLAIN;
 
     @TempDir
     private Path directory;
@@ -72,7 +84,7 @@ class WorkloadsTest {
             try (Workloads started = new Workloads(
                     config(),
                     new TunnelSettings("tunl0", config().subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true),
-                    Carriers.PLAIN,
+                    carriers,
                     NftTable.EMPTY,
                     OriginalState.in(directory),
                     () -> {},
@@ -89,7 +101,7 @@ class WorkloadsTest {
     }
 
     private WorkloadPage pass(int mtu, int expected, boolean complete, Rejection... rejections) {
-        PeerView view = new PeerView(List.of(), List.of(rejections));
+        PeerView view = new PeerView(peers, List.of(rejections));
         Dump dump = new Dump(links, Table.EMPTY, Set.of(), false, true);
         ReconcileResult result =
                 new ReconcileResult(view, Plan.EMPTY, dump, Table.EMPTY, applied, List.of(), true, List.of(), mtu);
@@ -153,6 +165,29 @@ class WorkloadsTest {
         running(() -> assertThat(
                         workloads.offer(new Attachment(List.of(), 1480, 0)).mtu())
                 .isEqualTo(Carriers.PLAIN.workloadMtu(1480) + Attachment.GRE_HEADER));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ENCRYPT UDP_ALWAYS, 1480", "ENCRYPT UDP, 1442", "WIREGUARD UDP_ALWAYS, 1442"})
+    void bridgeForEspInUdpIsAdvertisedUnlessAllPeersExpectIt(String features, int advertised) throws Exception {
+        carriers = UdpCarriers.ALWAYS;
+        peers = List.of(new Peer(
+                new NodeName("b"),
+                Ipv4.parse("203.0.113.2"),
+                List.of(Prefix.parse("10.42.2.0/24")),
+                0,
+                Stream.of(features.split(" ", -1)).map(Feature::valueOf).collect(Collectors.toSet()),
+                1480,
+                List.of(),
+                SharedNat.NONE,
+                true,
+                PairMode.REQUIRE));
+        running(() -> {
+            pass(carriers.workloadMtu(1480), true);
+
+            assertThat(workloads.offer(new Attachment(List.of(), 1480, 0)).mtu())
+                    .isEqualTo(advertised);
+        });
     }
 
     @Test
