@@ -2,6 +2,8 @@ package io.onlink.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.feature.grants.AuthorityKey;
+import io.onlink.feature.grants.command.AuthorityDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,22 @@ class LyingAgentTest {
             assertThat(result.err()).contains("a number of a change that an authority does not sign");
             assertThat(result.status()).isOne();
             assertThat(agent.authority.resolve("settings-signed")).doesNotExist();
+        }
+    }
+
+    @Test
+    void commandsTakeServiceHostsOnlyFromALineOfThePresentAuthority() throws IOException {
+        try (FakeAgent agent = new FakeAgent(directory)) {
+            String statement = "settings 1 1 00000000 - service-hosts=cache@b";
+            String page = "VALID 2 1 00000000\n" + statement + " ";
+            AuthorityKey present = new AuthorityDirectory(agent.authority).key();
+            AuthorityKey former = AuthorityKey.parse(AuthorityKey.generate().privatePem());
+
+            agent.lies.put("/v1/mesh-settings", page + present.approve(statement));
+            assertThat(agent.run("config service-hosts").out()).contains("cache@b");
+
+            agent.lies.put("/v1/mesh-settings", page + former.approve(statement));
+            assertThat(agent.run("config").out()).contains("node-name").doesNotContain("cache@b");
         }
     }
 

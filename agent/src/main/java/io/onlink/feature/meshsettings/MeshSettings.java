@@ -103,11 +103,7 @@ public final class MeshSettings implements Subsystem, Gate {
     private void enforce(SettingsLine line) {
         inForce = line;
         isSigned = isApproved(line.statement(), line.approval());
-        // An entry of this list can make a host's own rule for a service apply, so it needs the authority's word.
-        MeshValues values = isSigned && authority.isPresent()
-                ? line.values()
-                : line.values().with(Setting.SERVICE_HOSTS, List.of());
-        settings.followMesh(own -> values.over(own, line.serial()));
+        settings.followMesh(line.trustedPart(() -> authority)::over);
     }
 
     boolean isApproved(String statement, String approval) {

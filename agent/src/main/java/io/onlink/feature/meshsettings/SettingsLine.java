@@ -1,11 +1,14 @@
 package io.onlink.feature.meshsettings;
 
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Setting;
 import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.FactsFile;
+import io.onlink.feature.grants.Authority;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -131,6 +134,21 @@ public record SettingsLine(
 
     SettingsLine unsigned() {
         return signed(KnownNode.NONE);
+    }
+
+    /**
+     * Returns the part of this line that counts on a host with that authority. An entry of {@code service-hosts} can
+     * make a host's own rule for a service apply, so it needs the signature of the present authority.
+     */
+    public SettingsLine trustedPart(Supplier<Optional<Authority>> authority) {
+        boolean counts = !values.has(Setting.SERVICE_HOSTS)
+                || authority
+                        .get()
+                        .filter(signer -> signer.approves(statement(), approval))
+                        .isPresent();
+        return counts
+                ? this
+                : new SettingsLine(serial, attempt, key, past, values.with(Setting.SERVICE_HOSTS, List.of()), approval);
     }
 
     /** Returns the settings of a host after it has taken this line's values. */

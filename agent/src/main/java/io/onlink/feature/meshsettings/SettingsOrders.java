@@ -137,7 +137,8 @@ public final class SettingsOrders implements Passenger {
         return settings.inForce()
                 .filter(winner -> !winner.equals(line))
                 .map(winner -> MeshSettings.loss(line, winner))
-                .orElseGet(() -> "change " + line.serial() + " of an earlier mesh key or authority gives way; it has "
+                .orElseGet(() -> "change " + line.serial() + " of an earlier mesh key or authority gives way; it sets "
+                        + String.join(", ", line.values().readable().byKey().keySet()) + ": "
                         + line.values().readable());
     }
 

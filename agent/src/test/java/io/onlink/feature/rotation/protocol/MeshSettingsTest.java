@@ -422,7 +422,7 @@ class MeshSettingsTest {
         ModelHost newcomer = hosts.mesh.join(other);
         hosts.mesh.run(MINUTE);
         assertThat(hosts.ended(hosts.set(newcomer, REQUIRE, Mode.SAFE)).output)
-                .contains("gives way; it has access=", "c:all", "Nothing was changed");
+                .contains("gives way; it sets access, allow: access=", "c:all", "Nothing was changed");
         assertThat(hosts.ended(hosts.set(newcomer, REQUIRE, Mode.SAFE)).status).isZero();
         assertThat(losers()).isEmpty();
     }
