@@ -77,7 +77,7 @@ public final class Workloads implements Subsystem {
     private final Set<Prefix> newRoutes = ConcurrentHashMap.newKeySet();
 
     private volatile boolean encryptsAllPairs;
-    private volatile boolean allPeersSendEspInUdp = true;
+    private volatile boolean allPeersSendEspInUdp;
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
     private volatile @Nullable NetworkCheck bridge;
@@ -106,6 +106,8 @@ public final class Workloads implements Subsystem {
             Runnable mtuChanged,
             History history) {
         this.encryptsAllPairs = config.encryptsAllPairs(links.nodeIp());
+        // Until the peers are known, they are taken to have this host's value. With auto, they may lack ESP.
+        this.allPeersSendEspInUdp = config.encrypt() != Config.Encrypt.AUTO;
         this.carriers = carriers;
         this.mtuChanged = mtuChanged;
         this.mtu =

@@ -104,12 +104,14 @@ final class RouteChanges {
 
     /**
      * A deletion takes the first route that matches, so the link or the MTU must tell the two routes apart. And the old
-     * route must be the one in use, so that a foreign route in front of it keeps its place.
+     * route must be the one in use, so that a foreign route in front of it keeps its place. Before Linux 5.18, the
+     * deletion of a plain route reads beyond the end of a route with a nexthop object that comes first.
      */
     private boolean canPrepend(Change.ReplaceRoute replace) throws KernelException {
         Route old = replace.before();
         if (!coexist(replace)
                 || !old.intact()
+                || (old.nexthop() == 0 && replace.after().nexthop() != 0)
                 || (linkOf(old) == linkOf(replace.after())
                         && old.mtu() == replace.after().mtu())) {
             return false;
