@@ -106,6 +106,10 @@ public final class MeshSettings implements Subsystem, Gate {
         settings.followMesh(line.trustedPart(() -> authority)::over);
     }
 
+    boolean hasAuthority() {
+        return authority.isPresent();
+    }
+
     boolean isApproved(String statement, String approval) {
         return authority.map(signer -> signer.approves(statement, approval)).orElse(true);
     }

@@ -5,7 +5,6 @@ import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Feature;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.HostEntry;
-import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.rotation.protocol.Coordinator;
 import io.onlink.feature.rotation.protocol.Orders;
@@ -216,7 +215,9 @@ public final class SettingsOrders implements Passenger {
         Signed order = parts.orders().sign(order(Order.Step.SETTINGS, settings.line()));
         for (HostEntry host : hosts) {
             parts.orders().send(List.of(host), any -> order, Orders.UNNOTICED_OUTAGE, receipts -> {
-                receipts.values()
+                // A host can hold its receipt back until it has been removed.
+                receipts.values().stream()
+                        .filter(receipt -> !parts.hosts().isRemoved(host))
                         .forEach(receipt -> SettingsLine.read(receipt.getSettings())
                                 .ifPresent(newer -> settings.offer(newer, host.name())));
                 afterEach.run();
@@ -250,9 +251,10 @@ public final class SettingsOrders implements Passenger {
     @Override
     public void afterRemoval(Transcript out) {
         settings.line()
-                .filter(line ->
-                        line.approval().equals(KnownNode.NONE) && !line.values().equals(MeshValues.NONE))
+                .filter(line -> !settings.hasAuthority())
                 .ifPresent(line -> out.say("Any member could change the mesh's settings, so review them: "
-                        + Problem.printable(line.values().toString())));
+                        + (line.values().equals(MeshValues.NONE)
+                                ? "none is set"
+                                : Problem.printable(line.values().toString()))));
     }
 }

@@ -68,6 +68,10 @@ public final class Hosts {
         return register.expects(host.name());
     }
 
+    public boolean isRemoved(HostEntry host) {
+        return exclusions.isRemoved(host.node());
+    }
+
     /** Returns the hosts that are alive according to gossip, but whose advertisements this agent has rejected. */
     List<HostEntry> refused() {
         Map<NodeName, HostEntry> hosts = new LinkedHashMap<>();

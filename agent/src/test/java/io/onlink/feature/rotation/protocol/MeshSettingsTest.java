@@ -545,6 +545,37 @@ class MeshSettingsTest {
     }
 
     @Test
+    void removalAsksForAReviewOfNoValuesWithAnInventedSignature() {
+        allow(0, WEB);
+        hosts.host(4).approve = statement -> "0".repeat(128);
+        assertThat(hosts.ended(hosts.set(hosts.host(4), MeshValues.NONE, Mode.FORCE)).status)
+                .isZero();
+
+        hosts.host(0).remove(hosts.host(4), Coordinator.Then.KEEP);
+        hosts.mesh.run(MINUTE);
+
+        assertThat(hosts.host(0).jobs)
+                .anyMatch(job -> job.from(0).lines().toString().contains("review them: none is set"));
+    }
+
+    @Test
+    void lateReceiptOfARemovedHostChangesNothing() {
+        ModelHost thief = hosts.host(4);
+        hosts.mesh.drops = frame -> frame.from().equals(thief);
+        hosts.ended(hosts.allow(hosts.host(0), WEB, Mode.FORCE));
+        hosts.mesh.drops = frame -> frame.from().equals(thief) || frame.to().equals(thief);
+        hosts.set(thief, MeshValues.NONE, Mode.FORCE);
+        hosts.host(0).remove(thief, Coordinator.Then.KEEP);
+        runUntil(() -> config(4).allow().isEmpty(), Duration.ofSeconds(15));
+
+        hosts.mesh.drops = frame -> false;
+        hosts.mesh.run(MINUTE);
+
+        assertThat(List.of(0, 1, 2, 3))
+                .allMatch(host -> config(host).text(Setting.ALLOW).equals(WEB));
+    }
+
+    @Test
     void lineOfAnotherMeshStaysInForceButDoesNotSpread() {
         allow(0, WEB);
         Keyring other = Keyring.of(List.of(MeshKey.parse(MeshKey.newText(hosts.mesh.random))));
