@@ -8,6 +8,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.plan.LinkPlan;
+import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
@@ -68,6 +69,9 @@ public final class OtherNics implements Protection, Subsystem {
     private volatile List<String> nics = List.of();
     private volatile Optional<String> failure = Optional.empty();
 
+    /** Whether a pass of this run has installed the protections of all routes. */
+    private boolean hasProtectedRoutes;
+
     private record Layout(Ipv4 nodeIp, List<String> nics, List<Ipv4> publicIps) implements LinkTable.Layout {
         @Override
         public NftTable content() {
@@ -124,6 +128,13 @@ public final class OtherNics implements Protection, Subsystem {
     @Override
     public void follow(Dump dump) {
         nics = wanted ? otherNics(dump) : List.of();
+        if (!hasProtectedRoutes
+                && links.nodeIp().crossesInternet()
+                && !dump.table().routes().stream()
+                        .allMatch(route -> route.gateway().crossesInternet())) {
+            // The earlier run may have had a private node IP. Its table stays until IPsec policies cover its routes.
+            return;
+        }
         List<Ipv4> publicIps = wanted && !links.nodeIp().crossesInternet() ? publicIps(dump) : List.of();
         boolean isNeeded = !nics.isEmpty() || !publicIps.isEmpty();
         try {
@@ -134,6 +145,11 @@ public final class OtherNics implements Protection, Subsystem {
         } catch (KernelException e) {
             failure = Optional.of(e.text());
         }
+    }
+
+    @Override
+    public void narrow(Plan plan) {
+        hasProtectedRoutes = true;
     }
 
     private static List<Ipv4> publicIps(Dump dump) {
