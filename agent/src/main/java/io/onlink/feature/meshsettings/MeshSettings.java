@@ -117,8 +117,10 @@ public final class MeshSettings implements Subsystem, Gate {
     @Override
     public synchronized void keysChanged(Keyring now) {
         keys = now.fingerprints();
-        if (inForce != null && !isOfThisMesh() && promise != null && !keys.contains(promise.key())) {
-            // The draft of another mesh would outrank this mesh's first changes.
+        if (promise != null
+                && !keys.contains(promise.key())
+                && ((inForce != null && !isOfThisMesh()) || promise.attempt() > SettingsLine.MAX_ATTEMPT / 2)) {
+            // The draft of another mesh, or of a removed member that has used up the attempts, would block changes.
             promise = null;
         }
         if (isOfThisMesh() && !keys.equals(storedKeys)) {

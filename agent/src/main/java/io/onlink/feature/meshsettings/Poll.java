@@ -30,26 +30,27 @@ final class Poll {
     /** A host has this long for each answer. Gossip finds a host that has just died within that time. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** A pending host is asked again for this long, which covers five tests of ESP and the move to WireGuard. */
-    private static final Duration PENDING = Duration.ofSeconds(30);
-
-    /** Each member adds this to {@link #PENDING}. */
+    /** Each member adds this to the {@link Pace#limit}. */
     private static final Duration PER_HOST = Duration.ofMillis(20);
 
     private static final int MOST_LISTED = 20;
 
     private final Coordinator.Parts parts;
     private final SettingsOrders orders;
-    private final Duration pause;
+    private final Pace pace;
     private final List<HostEntry> voters;
     private final List<HostEntry> asked = new ArrayList<>();
     private final Map<NodeName, Receipt> receipts = new TreeMap<>();
 
-    /** {@code pause} is the time after which a pending host is asked again. */
-    Poll(Coordinator.Parts parts, SettingsOrders orders, Duration pause) {
+    private boolean isOver;
+
+    /** A pending host is asked again after each {@code pause}, until the {@code limit} has passed. */
+    record Pace(Duration pause, Duration limit) {}
+
+    Poll(Coordinator.Parts parts, SettingsOrders orders, Pace pace) {
         this.parts = parts;
         this.orders = orders;
-        this.pause = pause;
+        this.pace = pace;
         asked.add(parts.self().host());
         asked.addAll(orders.reachable(parts, Feature.TAKES_SETTINGS));
 
@@ -71,22 +72,24 @@ final class Poll {
 
     /** Calls {@code done} when no host is pending any more, or when the time is over. */
     void ask(Order.Builder order, Consumer<Map<NodeName, Receipt>> done) {
-        ask(asked, order, PENDING.plus(PER_HOST.multipliedBy(asked.size())).dividedBy(pause), done);
+        parts.orders().after(pace.limit.plus(PER_HOST.multipliedBy(asked.size())), () -> isOver = true);
+        ask(asked, order, done);
     }
 
-    private void ask(List<HostEntry> hosts, Order.Builder order, long repeats, Consumer<Map<NodeName, Receipt>> done) {
+    private void ask(List<HostEntry> hosts, Order.Builder order, Consumer<Map<NodeName, Receipt>> done) {
         Signed signed = parts.orders().sign(order);
         parts.orders().send(hosts, host -> signed, PATIENCE, answers -> {
             receipts.putAll(answers);
+            asked.stream().filter(parts.hosts()::isRemoved).forEach(host -> receipts.remove(host.name()));
             List<HostEntry> pending = hostsWith(Receipt::getPending).stream()
                     .filter(host -> answers.containsKey(host.name()))
                     .toList();
             if (pending.isEmpty()
-                    || repeats == 0
+                    || isOver
                     || !hostsWith(Receipt::getSuperseded).isEmpty()) {
                 done.accept(receipts);
             } else {
-                parts.orders().after(pause, () -> ask(pending, order, repeats - 1, done));
+                parts.orders().after(pace.pause, () -> ask(pending, order, done));
             }
         });
     }

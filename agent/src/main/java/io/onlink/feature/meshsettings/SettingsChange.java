@@ -19,8 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SettingsChange {
 
-    private static final Duration BETWEEN_CHECKS = Duration.ofMillis(500);
-    private static final Duration BETWEEN_POLLS = Duration.ofMillis(50);
+    /** This limit covers five tests of ESP and the move to WireGuard. */
+    private static final Poll.Pace CHECK = new Poll.Pace(Duration.ofMillis(500), Duration.ofSeconds(30));
+
+    /** A host applies a line within milliseconds, unless it is short of CPU time. */
+    private static final Poll.Pace ISSUE = new Poll.Pace(Duration.ofMillis(50), Duration.ofMinutes(1));
+
     private static final int MOST_SHOWN = 12;
 
     /** A command that gets this error tries once more, because the other draft may have been refused long ago. */
@@ -83,7 +87,7 @@ public final class SettingsChange {
         Order.Builder order = SettingsOrders.order(Order.Step.CHECK_SETTINGS, base)
                 .setDraft(draft.toString())
                 .setDryRun(mode == Mode.DRY);
-        Poll poll = new Poll(parts, orders, BETWEEN_CHECKS);
+        Poll poll = new Poll(parts, orders, CHECK);
         poll.ask(order, receipts -> {
             orders.learn(receipts.values(), false);
 
@@ -102,7 +106,7 @@ public final class SettingsChange {
 
             // A dry run ends the trials of encryption.
             if (mode != Mode.DRY && draft.values().has(Setting.ENCRYPT)) {
-                new Poll(parts, orders, BETWEEN_CHECKS).ask(order.setDryRun(true), any -> {});
+                new Poll(parts, orders, CHECK).ask(order.setDryRun(true), any -> {});
             }
             out.fail(losses(poll) + objection.orElse(UNCHANGED.strip()));
         });
@@ -138,7 +142,7 @@ public final class SettingsChange {
             return;
         }
 
-        Poll poll = new Poll(parts, orders, BETWEEN_POLLS);
+        Poll poll = new Poll(parts, orders, ISSUE);
         poll.ask(SettingsOrders.order(Order.Step.SETTINGS, Optional.of(line)), receipts -> {
             boolean rival = !poll.hostsWith(Receipt::getSuperseded).isEmpty();
             orders.learn(receipts.values(), rival);

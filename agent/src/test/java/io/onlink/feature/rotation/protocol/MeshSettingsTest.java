@@ -454,6 +454,43 @@ class MeshSettingsTest {
     }
 
     @Test
+    void removalEndsTheBlockadeByTheLastAttempt() {
+        SettingsLine last = new SettingsLine(1, 999_999_999, "ffffffff", List.of(), REQUIRE, "-");
+        String job = SettingsPage.check(hosts.of(hosts.host(4)).state(), last, Mode.SAFE);
+        hosts.run(hosts.host(4), job, new Command(), () -> {});
+        hosts.mesh.run(MINUTE);
+
+        hosts.host(0).remove(hosts.host(4), Coordinator.Then.ROTATE);
+        hosts.mesh.run(MINUTE);
+
+        assertThat(allow(0, WEB).status).isZero();
+    }
+
+    @Test
+    void hostThatAnswersSlowlyCannotProlongTheCheck() {
+        ModelHost slow = hosts.host(4);
+        hosts.of(slow).checksUntilEncrypted = Integer.MAX_VALUE;
+        hosts.mesh.drops = frame ->
+                frame.from().equals(slow) && Duration.ofNanos(hosts.mesh.now()).toSeconds() % 5 != 0;
+
+        Command command = hosts.set(hosts.host(0), REQUIRE, Mode.SAFE);
+        hosts.mesh.run(Duration.ofSeconds(45));
+
+        assertThat(command.status).isOne();
+    }
+
+    @Test
+    void removalOfAHostEndsItsObjection() {
+        hosts.of(hosts.host(4)).checksUntilEncrypted = Integer.MAX_VALUE;
+        Command command = hosts.set(hosts.host(0), REQUIRE, Mode.SAFE);
+        hosts.mesh.run(Duration.ofSeconds(2));
+
+        hosts.host(0).remove(hosts.host(4), Coordinator.Then.KEEP);
+
+        assertThat(hosts.ended(command).status).isZero();
+    }
+
+    @Test
     void hostThatHasMissedTheFirstChangeCannotConfirmThatThereIsNone() {
         SettingsState missed = hosts.of(hosts.host(4)).state();
         hosts.host(4).side = 1;
