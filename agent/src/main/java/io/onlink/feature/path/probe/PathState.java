@@ -389,7 +389,9 @@ final class PathState {
         if (probe.searching) {
             if (search != null) {
                 search.lost(probe.size, losses.maxProbes());
-                dueAt = search.isDone() || search.size() != probe.size ? now : dueAt;
+                // The number of losses that a size needs can rise while its last probes wait for a reply.
+                boolean hasMore = pending.waiting(probe.size) > 0;
+                dueAt = search.isDone() || search.size() != probe.size || !hasMore ? now : dueAt;
             }
             return;
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.core.status.PathVerdict;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,25 @@ class PathMtuTest {
             assertThat(network.path(1, 2).up()).isTrue();
             assertThat(network.routeMtu(1, 2)).isEqualTo(mtu);
             assertThat(network.routeMtu(2, 1)).isZero();
+        }
+    }
+
+    @Test
+    void searchEndsDespiteLossAndJitter() {
+        for (int seed = 1; seed <= 200; seed++) {
+            FakeNetwork network = new FakeNetwork(2, seed);
+            network.loss(0.05);
+            network.blackHole(1, 2, 1280);
+            Random jitter = new Random(seed);
+            for (int step = 0; step < 50; step++) {
+                network.delay(Duration.ofMillis(1 + jitter.nextInt(jitter.nextBoolean() ? 10 : 200)));
+                network.run(Duration.ofMillis(200));
+            }
+            network.run(Duration.ofMinutes(1));
+
+            assertThat(network.routeMtu(1, 2))
+                    .as("seed %d: %s", seed, network.path(1, 2))
+                    .isBetween(MtuSearch.FLOOR, 1280);
         }
     }
 
