@@ -372,6 +372,12 @@ public final class DoctorChecks {
         List<Peer> peers = new ArrayList<>();
         subnets.forEach((gateway, routes) -> {
             Advertisement advert = stored.get(gateway);
+            if (advert == null
+                    && routes.stream()
+                            .allMatch(dst -> dst.length() == dst.family().bits())) {
+                // Such routes only carry the probes to an absent host, whose carriers are unknown here.
+                return;
+            }
             Set<Feature> theirs =
                     advert == null ? Set.of(Feature.ENCRYPT, Feature.PLAIN_IN_PRIVATE) : advert.features();
             boolean isPublic = self.crossesInternet() || gateway.crossesInternet();
