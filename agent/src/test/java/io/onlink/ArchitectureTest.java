@@ -440,6 +440,7 @@ class ArchitectureTest {
                         "NamespaceLock",
                         "PingCommands",
                         "Preparation",
+                        "RouteChanges",
                         "RunControl",
                         "SettingsLock",
                         "Throttle");
