@@ -382,9 +382,11 @@ def transit(mesh: Mesh, step: Step) -> Iterator[str]:
         routed = {packet.data[28:] for packet in tap.take() if packet.data[8] == 63}
     for host in hosts:
         passed = f"transit{host.name}".encode() in routed
+        # The operator's own firewall rejects such packets, also if an event has added it.
+        is_filtered = world.firewall or world.stock or world.public or host.node.stock
         if passed and host.name not in world.routers:
             yield f"{host.name} routes the packets of a neighbour"
-        elif not passed and host.name in world.routers and not (world.firewall or world.stock or world.public):
+        elif not passed and host.name in world.routers and not is_filtered:
             yield f"{host.name} has stopped being a router"
 
 
