@@ -15,6 +15,7 @@ import io.onlink.feature.workload.nft.NatScope;
 import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.KernelException;
+import io.onlink.linux.model.Route;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -119,6 +120,27 @@ class WorkloadEdgeTest {
             ListFile.workloads(StateDirectory.of(state))
                     .keepNow(EarlyWorkloads.lines(config, SUBNETS, kernel.dump(), List.of(earlier)));
         }
+    }
+
+    @Test
+    void bootAfterASubnetConflictRestoresOnlyTheUnreachableRoute() throws Exception {
+        String route = "unreachable 10.42.0.0/16 proto 114 metric " + Route.UNREACHABLE_METRIC;
+        Namespace.inside(() -> {
+            run("ip address add 10.42.1.7/24 dev far");
+            run("ip route add " + route);
+            store();
+        });
+        Namespace.inside(() -> {
+            run("sysctl -w net.ipv4.ip_forward=0");
+            run("ip link add mybr0 type bridge");
+
+            EarlyWorkloads.read(state).orElseThrow().restore();
+
+            assertThat(run("ip route show proto 114")).contains("unreachable 10.42.0.0/16");
+            assertThat(run("ip address show mybr0")).doesNotContain("10.42.1.1");
+            assertThat(run("nft list ruleset")).isEmpty();
+            assertThat(run("sysctl -n net.ipv4.ip_forward")).isEqualTo("0");
+        });
     }
 
     @Test

@@ -33,6 +33,7 @@ import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
@@ -50,6 +51,13 @@ import java.util.stream.Stream;
 public record EarlyWorkloads(Config config, ContainerBridges bridges, List<Prefix> unreachable) {
     private static final List<Setting> STORED = List.of(
             Setting.TUNNEL, Setting.BRIDGE, Setting.MASQUERADE, Setting.FORWARD_RULES, Setting.IP_FORWARD, Setting.DNS);
+
+    private static final Map<Setting, String> WITHOUT_WORKLOADS = Map.of(
+            Setting.BRIDGE, "",
+            Setting.MASQUERADE, "false",
+            Setting.FORWARD_RULES, "false",
+            Setting.IP_FORWARD, "false",
+            Setting.DNS, "false");
 
     private static final String INSIDE = "containers ";
     private static final String OUTSIDE = "machines ";
@@ -88,21 +96,23 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges, List<Prefi
     }
 
     /**
-     * Returns the lines of the state file for the next boot. There are none while another link uses this host's subnet,
-     * because the workloads' gateway address may then belong to a router.
+     * Returns the lines of the state file for the next boot. While another link uses this host's subnet, they
+     * restore only the unreachable routes, because the workloads' gateway address may then belong to a router.
      *
      * @param earlier the file's last lines. Their bridges stay listed, although a shutdown removes the containers first
      */
     public static List<String> lines(Config config, List<Prefix> subnets, Dump dump, List<String> earlier)
             throws KernelException {
         Network network = Network.of(config, subnets, 0);
-        if (NetworkCheck.subnetInUse(network, dump.links()).isPresent()) {
-            return List.of();
-        }
+        boolean isInUse = NetworkCheck.subnetInUse(network, dump.links()).isPresent();
         List<String> lines = new ArrayList<>();
-        STORED.stream()
-                .filter(setting -> !config.text(setting).isEmpty())
-                .forEach(setting -> lines.add(BootSettings.flag(setting, config.text(setting))));
+        for (Setting setting : STORED) {
+            String value =
+                    isInUse ? WITHOUT_WORKLOADS.getOrDefault(setting, config.text(setting)) : config.text(setting);
+            if (!value.isEmpty()) {
+                lines.add(BootSettings.flag(setting, value));
+            }
+        }
         subnets.forEach(subnet -> lines.add(BootSettings.flag(Setting.SUBNET, subnet)));
         config.overlay().forEach(prefix -> lines.add(BootSettings.flag(Setting.OVERLAY_CIDR, prefix)));
         ContainerBridges seen =
