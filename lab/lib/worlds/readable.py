@@ -7,6 +7,7 @@ from ipaddress import ip_address, ip_network
 from .mesh import Mesh
 from .model import Mode, Model
 from .network import Packet
+from .servers import public_network
 from .strangers import INTRUSION
 from .traffic import MARK
 
@@ -53,6 +54,8 @@ def owners(mesh: Mesh) -> dict[str, str]:
     found = dict(mesh.subnet_owners)
     for name in mesh.model.nodes:
         found |= dict.fromkeys([mesh.network.mac(name), *mesh.network.possible_addresses(name)], name)
+    # The address on a public NIC stays without an owner for this version, so any plain text from it counts as a leak.
+    found |= {f"{public_network(host)}.2": host.name for host in mesh.hosts.values() if host.node.release}
     return found
 
 

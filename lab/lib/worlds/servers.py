@@ -28,9 +28,14 @@ def errors(host: Host) -> list[dict[str, Any]]:
     return [one for one in json.loads(text)["problems"] if one["severity"] == "error"] if status == 200 else []
 
 
+def public_network(host: Host) -> str:
+    """Returns the first three bytes of the addresses on the host's public NIC."""
+    return f"198.18.{100 + host.node.number}"
+
+
 def add_public_card(mesh: Mesh, host: Host) -> None:
     """The default route takes a public card, which reaches no peer. The node IP gets a rule and a table."""
-    network, public = mesh.network, f"198.18.{100 + host.node.number}"
+    network, public = mesh.network, public_network(host)
     own, base = network.address(host.name), network.base(host.node.site)
     if "pub:" not in host.net.proc("thread-self/net/dev"):
         host.configure({"node-ip": own})
