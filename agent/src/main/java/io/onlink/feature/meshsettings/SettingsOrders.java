@@ -55,10 +55,10 @@ public final class SettingsOrders implements Passenger {
     private int asking;
 
     /**
-     * What other hosts have reported while this host had {@code line}: their newest attempt, a rival draft, and lost
-     * lines.
+     * What other hosts have reported while this host had {@code line} and the mesh key {@code key}: their newest
+     * attempt, a rival draft, and lost lines. A new key ends that, because a removed host may have invented it.
      */
-    private record Contest(Optional<SettingsLine> line, int attempt, boolean hasRival, List<Loss> lost) {}
+    private record Contest(Optional<SettingsLine> line, String key, int attempt, boolean hasRival, List<Loss> lost) {}
 
     public SettingsOrders(MeshSettings settings, Consequences consequences, Random random) {
         this.settings = settings;
@@ -147,6 +147,7 @@ public final class SettingsOrders implements Passenger {
         Set<String> ids = new HashSet<>();
         contest = new Contest(
                 settings.line(),
+                settings.meshKey(),
                 Math.min(attempt, SettingsLine.MAX_ATTEMPT),
                 rival || contest().filter(Contest::hasRival).isPresent(),
                 Stream.concat(
@@ -165,7 +166,8 @@ public final class SettingsOrders implements Passenger {
     }
 
     private Optional<Contest> contest() {
-        return Optional.ofNullable(contest).filter(known -> known.line.equals(settings.line()));
+        return Optional.ofNullable(contest)
+                .filter(known -> known.line.equals(settings.line()) && known.key.equals(settings.meshKey()));
     }
 
     /** Returns whether a rival draft or a lost line calls for a new line. Any thread may ask. */

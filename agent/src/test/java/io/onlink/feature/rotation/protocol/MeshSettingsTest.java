@@ -459,10 +459,15 @@ class MeshSettingsTest {
         String job = SettingsPage.check(hosts.of(hosts.host(4)).state(), last, Mode.SAFE);
         hosts.run(hosts.host(4), job, new Command(), () -> {});
         hosts.mesh.run(MINUTE);
+        assertThat(allow(0, WEB).status).isOne();
 
         hosts.host(0).remove(hosts.host(4), Coordinator.Then.ROTATE);
         hosts.mesh.run(MINUTE);
 
+        // A refused draft with the last attempt would block the next one.
+        hosts.of(hosts.host(1)).risks = List.of("it would cut a connection");
+        assertThat(allow(0, "z:all").status).isOne();
+        hosts.of(hosts.host(1)).risks = List.of();
         assertThat(allow(0, WEB).status).isZero();
     }
 
