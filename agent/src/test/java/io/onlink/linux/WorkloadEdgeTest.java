@@ -7,6 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.onlink.base.config.Config;
 import io.onlink.base.config.FreshHost;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.loop.PassReport;
+import io.onlink.core.loop.Reports;
+import io.onlink.core.loop.Status;
+import io.onlink.core.mesh.claim.PeerView;
+import io.onlink.core.route.ReconcileResult;
+import io.onlink.core.route.plan.Plan;
 import io.onlink.core.state.ListFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.feature.boot.EarlyWorkloads;
@@ -15,13 +21,14 @@ import io.onlink.feature.workload.nft.NatScope;
 import io.onlink.feature.workload.nft.NatTable;
 import io.onlink.linux.model.ContainerBridges;
 import io.onlink.linux.model.KernelException;
-import io.onlink.linux.model.Route;
+import io.onlink.linux.model.Table;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,26 +116,37 @@ class WorkloadEdgeTest {
         }
     }
 
-    private void store(String... earlier) throws Exception {
-        Config config = FreshHost.reader()
+    private static Config config() throws Exception {
+        return FreshHost.reader()
                 .read(
                         List.of(
                                 "--config=/dev/null --node-name=a --subnet=auto --overlay-cidr=10.42.0.0/16,fd42::/48 --bridge=mybr0 --masquerade --dns"
                                         .split(" ", -1)),
                         Map.of());
+    }
+
+    private void store(String... earlier) throws Exception {
         try (LinuxKernel kernel = LinuxKernel.open("mesh0")) {
             ListFile.workloads(StateDirectory.of(state))
-                    .keepNow(EarlyWorkloads.lines(config, SUBNETS, kernel.dump(), List.of(earlier)));
+                    .keepNow(EarlyWorkloads.lines(config(), SUBNETS, kernel.dump(), Set.of(), List.of(earlier)));
         }
     }
 
     @Test
     void bootAfterASubnetConflictRestoresOnlyTheUnreachableRoute() throws Exception {
-        String route = "unreachable 10.42.0.0/16 proto 114 metric " + Route.UNREACHABLE_METRIC;
         Namespace.inside(() -> {
             run("ip address add 10.42.1.7/24 dev far");
-            run("ip route add " + route);
-            store();
+            // A pass reads the kernel before it repairs the unreachable route, so only its plan has that route.
+            Plan plan =
+                    new Plan(List.of(), Map.of(), Plan.EMPTY.kept(), Set.of(Prefix.parse("10.42.0.0/16")), Set.of());
+            try (LinuxKernel kernel = LinuxKernel.open("mesh0")) {
+                ReconcileResult result = new ReconcileResult(
+                        PeerView.EMPTY, plan, kernel.dump(), Table.EMPTY, List.of(), List.of(), true, List.of(), 1440);
+                Status status = new Status(true, true, 0, 0, 0, PeerView.EMPTY, () -> 0, List.of(), 0, true, Map.of());
+                EarlyWorkloads.keeper(config(), SUBNETS, StateDirectory.of(state))
+                        .afterPass(Reports.of(
+                                "event", 0, result, status, new PassReport.Members(0, 0, 0, 0), false, List.of()));
+            }
         });
         Namespace.inside(() -> {
             run("sysctl -w net.ipv4.ip_forward=0");

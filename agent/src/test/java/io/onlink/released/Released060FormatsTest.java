@@ -58,7 +58,7 @@ class Released060FormatsTest {
         // The state file "workloads" holds settings and the names of container bridges. This test compares only the
         // settings, because finding the bridges needs a kernel. WorkloadEdgeTest covers the bridges.
         Dump noLinks = new Dump(List.of(), Table.EMPTY, Set.of(), false, false);
-        assertThat(EarlyWorkloads.lines(config, config.subnets(), noLinks, List.of()))
+        assertThat(EarlyWorkloads.lines(config, config.subnets(), noLinks, Set.of(), List.of()))
                 .isEqualTo(ListFile.workloads(recorded).last().stream()
                         .filter(line -> line.startsWith("--"))
                         .toList());

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
@@ -79,13 +80,14 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges, List<Prefi
                 if (!needed || result == null) {
                     return;
                 }
+                Set<Prefix> unreachable = result.plan().unreachable();
                 List<String> now = Stream.concat(
                                 result.dump().links().stream().map(link -> link.name() + link.addresses()),
-                                unreachable(config, result.dump()))
+                                unreachable(config, unreachable))
                         .toList();
                 try {
                     if (!now.equals(links)) {
-                        file.keepNow(lines(config, subnets, result.dump(), file.last()));
+                        file.keepNow(lines(config, subnets, result.dump(), unreachable, file.last()));
                         links = now;
                     }
                 } catch (KernelException e) {
@@ -99,9 +101,11 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges, List<Prefi
      * Returns the lines of the state file for the next boot. While another link uses this host's subnet, they
      * restore only the unreachable routes, because the workloads' gateway address may then belong to a router.
      *
+     * @param unreachable the planned unreachable routes. The dump lacks those that the pass has just repaired
      * @param earlier the file's last lines. Their bridges stay listed, although a shutdown removes the containers first
      */
-    public static List<String> lines(Config config, List<Prefix> subnets, Dump dump, List<String> earlier)
+    public static List<String> lines(
+            Config config, List<Prefix> subnets, Dump dump, Set<Prefix> unreachable, List<String> earlier)
             throws KernelException {
         Network network = Network.of(config, subnets, 0);
         boolean isInUse = NetworkCheck.subnetInUse(network, dump.links()).isPresent();
@@ -119,14 +123,12 @@ public record EarlyWorkloads(Config config, ContainerBridges bridges, List<Prefi
                 BridgePort.containerBridges(dump.links(), network.bridge(), dump.gateways(), named(INSIDE, earlier));
         seen.names().forEach(name -> lines.add(INSIDE + name));
         seen.except().forEach(name -> lines.add(OUTSIDE + name));
-        unreachable(config, dump).forEach(lines::add);
+        unreachable(config, unreachable).forEach(lines::add);
         return lines;
     }
 
-    private static Stream<String> unreachable(Config config, Dump dump) {
-        return config.overlay().stream()
-                .filter(dump.table().unreachable()::contains)
-                .map(prefix -> UNREACHABLE + prefix);
+    private static Stream<String> unreachable(Config config, Set<Prefix> planned) {
+        return config.overlay().stream().filter(planned::contains).map(prefix -> UNREACHABLE + prefix);
     }
 
     /** Reads what the last run has stored in this state directory. The result is empty if nothing is stored. */
