@@ -123,7 +123,8 @@ final class MembersPage {
 
     private static Require require(Survey survey) {
         if (names(survey, host -> !host.encrypt().equals("require")).isEmpty() && survey.complete()) {
-            return new Require("in_use", List.of(), "all hosts require encryption");
+            String hosts = survey.off().isEmpty() ? "all hosts" : "all live hosts";
+            return new Require("in_use", List.of(), hosts + " require encryption");
         }
         List<String> unable = names(
                 survey,

@@ -144,6 +144,10 @@ class MeshPagesTest {
                 .contains("{\"safe\":\"no\",\"hosts\":[\"h2\"]}");
         assertThat(MembersPage.text(mesh(host(1, Set.of(Feature.ENCRYPT_REQUIRED), USUAL, 2, ""))))
                 .endsWith("all hosts require encryption\n");
+        assertThat(MembersPage.text(mesh(
+                        host(1, Set.of(Feature.ENCRYPT_REQUIRED), USUAL, 2, ""),
+                        missing(member(2, Kind.DEAD, PREFER, 0)))))
+                .contains("all live hosts require encryption\n");
     }
 
     @Test

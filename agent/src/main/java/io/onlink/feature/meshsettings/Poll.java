@@ -128,10 +128,12 @@ final class Poll {
      * scale-in, so a competing change is only reported afterwards.
      */
     Optional<String> minority() {
-        long accepted = voters.stream()
+        List<NodeName> missing = voters.stream()
                 .filter(host ->
-                        receipt(host).filter(one -> one.getRefusal().isEmpty()).isPresent())
-                .count();
+                        receipt(host).filter(one -> one.getRefusal().isEmpty()).isEmpty())
+                .map(HostEntry::name)
+                .toList();
+        int accepted = voters.size() - missing.size();
         int known = receipts.values().stream().mapToInt(Receipt::getVoters).reduce(voters.size(), Math::max);
         if (2 * accepted > known || known == 0) {
             return Optional.empty();
@@ -142,7 +144,8 @@ final class Poll {
                         + hostsWith(receipt -> receipt.getVoters() == known)
                                 .get(0)
                                 .name() + " knows";
-        return Optional.of("only " + accepted + " of " + known + " permanent hosts" + whose + " answer");
+        return Optional.of("only " + accepted + " of " + known + " permanent hosts" + whose + " answer"
+                + (missing.isEmpty() ? "" : " (missing: " + Problem.some(missing) + ")"));
     }
 
     /** A host without a subnet is left out, because it gets the settings before its first peer. */

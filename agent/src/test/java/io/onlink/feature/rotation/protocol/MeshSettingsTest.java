@@ -161,7 +161,7 @@ class MeshSettingsTest {
     void minorityNeedsForceAndItsChangeCanLose() {
         hosts.host(0).side = 1;
         hosts.mesh.run(MINUTE);
-        assertThat(allow(0, "a:all").output).contains("only 1 of 5 permanent hosts answer");
+        assertThat(allow(0, "a:all").output).contains("only 1 of 5 permanent hosts answer (missing: b, c");
         assertThat(hosts.ended(hosts.allow(hosts.host(0), "a:all", Mode.FORCE)).status)
                 .isZero();
         allow(1, WEB);
