@@ -76,7 +76,7 @@ public final class Coordinator {
                 .filter(host -> parts.hosts.find(host.name()).isEmpty())
                 .forEach(all::add);
         Signed order = parts.orders.sign(Order.newBuilder());
-        parts.orders.send(reachable(all), host -> order, Planning.PATIENCE, receipts -> {
+        parts.orders.send(reachable(all), host -> order, Orders.SHORT_PATIENCE, receipts -> {
             long now = parts.seconds.getAsLong();
             out.say(json ? KeyTable.json(all, receipts, now) : KeyTable.text(all, receipts, now));
             out.end();
@@ -213,7 +213,7 @@ public final class Coordinator {
                 out.fail("nothing was removed; this host refuses, because " + refusal.get());
                 return;
             }
-            parts.orders.send(reachable(List.of(target)), host -> order, Planning.PATIENCE, any -> {});
+            parts.orders.send(reachable(List.of(target)), host -> order, Orders.SHORT_PATIENCE, any -> {});
             report(name, others, receipts, out);
             parts.own.passenger.afterRemoval(out);
             if (then == Then.KEEP) {

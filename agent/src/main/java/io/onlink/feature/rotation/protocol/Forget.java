@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +47,7 @@ final class Forget {
                 .sign(Order.newBuilder()
                         .setRecipients(OrderCodec.hash(
                                 asked.stream().map(HostEntry::name).toList())));
-        parts.orders().send(asked, host -> question, Planning.PATIENCE, receipts -> propose(names, receipts));
+        parts.orders().send(asked, host -> question, Orders.SHORT_PATIENCE, receipts -> propose(names, receipts));
     }
 
     /** Returns this host and the other members of the mesh, except for the members that have stopped answering. */
@@ -82,7 +83,9 @@ final class Forget {
         }
         if (names.isEmpty() && !silent.isEmpty()) {
             out.say("Hosts with a silent agent count only if you name them: "
-                    + JobLines.advise(Problem.forget(silent)));
+                    + JobLines.advise(silent.stream()
+                            .map(NodeName::text)
+                            .collect(Collectors.joining(" ", "onlink forget ", ""))));
         }
         if (gone.isEmpty()) {
             out.end();

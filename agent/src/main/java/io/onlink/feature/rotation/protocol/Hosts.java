@@ -56,6 +56,11 @@ public final class Hosts {
         return register.member(name);
     }
 
+    /** Returns whether gossip hears the agent of this member. */
+    boolean isHeard(NodeName name) {
+        return find(name).filter(host -> host.state() != HostEntry.State.SILENT).isPresent();
+    }
+
     /** Returns the peers that this host routes to, and the unreachable hosts that are expected back, sorted by name. */
     public List<HostEntry> all() {
         return register.members().stream()

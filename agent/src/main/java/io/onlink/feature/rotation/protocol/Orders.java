@@ -45,6 +45,12 @@ public final class Orders {
      */
     public static final Duration UNNOTICED_OUTAGE = Duration.ofSeconds(40);
 
+    /** A command that does not depend on every answer waits this long. */
+    static final Duration SHORT_PATIENCE = Duration.ofSeconds(3);
+
+    /** A command that needs every answer waits at least this long, which is enough for a restart of an agent. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
     /** At most this many lines of a text in a receipt are kept. */
     private static final int MAX_TEXTS = 8;
 
@@ -81,7 +87,18 @@ public final class Orders {
             Function<HostEntry, Signed> order,
             Duration patience,
             Consumer<Map<NodeName, Receipt>> done) {
-        Delivery delivery = new Delivery(to, order, patience, done);
+        start(new Delivery(to, order, patience, patience, done), to);
+    }
+
+    /**
+     * Sends each host its order, for a command that fails without the answer. A host has 15 s, and up to {@link
+     * #UNNOTICED_OUTAGE} as long as gossip hears it. So a slow host that stays a member does not fail the command.
+     */
+    void demand(Collection<HostEntry> to, Function<HostEntry, Signed> order, Consumer<Map<NodeName, Receipt>> done) {
+        start(new Delivery(to, order, PATIENCE, UNNOTICED_OUTAGE, done), to);
+    }
+
+    private void start(Delivery delivery, Collection<HostEntry> to) {
         deliveries.add(delivery);
         if (to.contains(self.host())) {
             own.handle(delivery.letterTo(self.host()).order.toByteArray()).ifPresent(this::receive);
@@ -100,7 +117,7 @@ public final class Orders {
      * short for gossip to notice.
      */
     void announce(List<HostEntry> to, Signed order, Consumer<Map<NodeName, Receipt>> done) {
-        send(to, host -> order, Planning.PATIENCE, receipts -> {
+        send(to, host -> order, SHORT_PATIENCE, receipts -> {
             List<HostEntry> missed = to.stream()
                     .filter(host -> !receipts.containsKey(host.name()))
                     .toList();
@@ -169,6 +186,10 @@ public final class Orders {
 
         private final Function<HostEntry, Signed> order;
         private final Round<HostEntry> round;
+        private final long startedAt = link.now();
+
+        /** After this time, only the hosts that gossip hears are awaited. */
+        private final Optional<Duration> least;
 
         /** A line of settings can be long, so only that of a single receiver is kept. */
         private final boolean keepsLines;
@@ -178,8 +199,10 @@ public final class Orders {
         Delivery(
                 Collection<HostEntry> to,
                 Function<HostEntry, Signed> order,
+                Duration least,
                 Duration patience,
                 Consumer<Map<NodeName, Receipt>> done) {
+            this.least = least.equals(patience) ? Optional.empty() : Optional.of(least);
             this.order = order;
             this.done = done;
             this.keepsLines = to.size() == 1;
@@ -239,6 +262,12 @@ public final class Orders {
         }
 
         void tick() {
+            if (least.isPresent() && link.now() - startedAt >= least.get().toNanos()) {
+                open.values().stream()
+                        .map(Letter::to)
+                        .filter(host -> !hosts.isHeard(host.name()))
+                        .forEach(round::answered);
+            }
             if (round.tick(link.now())) {
                 link.after(Round.TICK, this::tick);
             } else {

@@ -23,7 +23,6 @@ import java.util.stream.Collectors;
 final class Planning {
     static final String NO_SETTING = "it does not have the setting 'accept-keys: true'";
     static final String NO_ANSWER = "it does not answer";
-    static final Duration PATIENCE = Duration.ofSeconds(3);
 
     /** A host that reports a huge number must not use up all numbers. */
     private static final long MAX_STEP = 1L << 20;
@@ -66,7 +65,7 @@ final class Planning {
                     .setLeftBehind(OrderCodec.lines(leftBehind().keySet()));
         }
         Signed order = parts.orders().sign(question);
-        parts.orders().send(asked, host -> order, PATIENCE, receipts -> decide(asked, receipts));
+        parts.orders().demand(asked, host -> order, receipts -> decide(asked, receipts));
     }
 
     private NavigableMap<NodeName, String> leftBehind() {
@@ -119,8 +118,14 @@ final class Planning {
     }
 
     private void refuse() {
+        // With --force, a healthy host that is only slow or new would be expelled.
+        List<NodeName> late = obstacles.keySet().stream()
+                .filter(name -> parts.hosts().isHeard(name) && !NO_SETTING.equals(obstacles.get(name)))
+                .toList();
         String text = "the key was not changed, because these hosts cannot get a new one:\n" + list(obstacles)
-                + "Start or set up those hosts. --force leaves them behind.";
+                + (late.isEmpty()
+                        ? "Start or set up those hosts, and try again. --force leaves them behind."
+                        : "Gossip still hears " + Problem.some(late) + ", so try again.");
         List<NodeName> gone = obstacles.keySet().stream()
                 .filter(name -> !name.equals(parts.self().name()))
                 .filter(name -> parts.hosts().find(name).map(HostEntry::isGone).orElse(true))

@@ -10,7 +10,6 @@ import io.onlink.proto.v1.Order;
 import io.onlink.proto.v1.Order.Step;
 import io.onlink.proto.v1.Receipt;
 import io.onlink.proto.v1.Signed;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +23,6 @@ import java.util.stream.Stream;
  * one another wherever it stops. Each attempt has a new key.
  */
 final class Rotation {
-    /** Enough for a restart of an agent. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
-
     private static final String AGAIN = "The mesh works. Run the command again to finish";
 
     private final Coordinator.Parts parts;
@@ -86,12 +82,11 @@ final class Rotation {
         }
         Signed signed = parts.orders().sign(order);
         parts.orders()
-                .send(
+                .demand(
                         List.copyOf(recipients),
                         host -> step == Step.INSTALL
                                 ? withKey(signed, before.getOrDefault(host.name(), Receipt.getDefaultInstance()))
                                 : signed,
-                        PATIENCE,
                         receipts -> taken(step, receipts));
     }
 
@@ -122,7 +117,10 @@ final class Rotation {
         failed.putAll(strangers);
         if (stops) {
             out.fail("the rotation stops, because these hosts have not taken this step:\n" + Planning.list(failed)
-                    + AGAIN + ". --force leaves such hosts behind.");
+                    + AGAIN
+                    + (failed.keySet().stream().anyMatch(parts.hosts()::isHeard)
+                            ? "."
+                            : ". --force leaves such hosts behind."));
             return;
         } else if (!failed.isEmpty()) {
             out.say("These hosts are left behind:\n" + Planning.list(failed));
@@ -143,7 +141,9 @@ final class Rotation {
                     + AGAIN + ".");
             return;
         }
-        out.say("The mesh key is now " + key + " on " + count() + ". Invitations that you have stored no longer work.");
+        out.say("The mesh key is now " + key + " on " + count() + ".");
+        out.say("Images, invitations and copies of the key file with the old key no longer work. Rebuild them with the"
+                + " key file of this host.");
         if (!leftBehind.isEmpty() || plan.options().removal()) {
             out.say("A host without the key returns with "
                     + Problem.inviteAny(parts.self().authority().isPresent()) + ".");

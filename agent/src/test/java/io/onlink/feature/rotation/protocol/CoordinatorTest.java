@@ -63,7 +63,9 @@ class CoordinatorTest {
                 1 of 3: giving the key KEY to 3 hosts
                 2 of 3: switching 3 hosts to it
                 3 of 3: retiring the old key
-                The mesh key is now KEY on 3 hosts. Invitations that you have stored no longer work.
+                The mesh key is now KEY on 3 hosts.
+                Images, invitations and copies of the key file with the old key no longer work. Rebuild them with \
+                the key file of this host.
                 """);
         MeshKey key = host('a').keyring().keys().get(0);
         assertThat(mesh.hosts).allMatch(host -> host.keyring().keys().equals(List.of(key)));

@@ -49,7 +49,7 @@ public class ReceiptsTest {
                 b.claim.boot(),
                 FrameType.RECEIPT,
                 OrderCodec.sign(receipt, purpose, signer.keys).toByteArray());
-        mesh.run(Duration.ofSeconds(20));
+        mesh.run(Duration.ofSeconds(45));
         return a.printed();
     }
 
