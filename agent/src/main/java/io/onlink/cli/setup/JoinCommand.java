@@ -242,28 +242,23 @@ public final class JoinCommand {
         }
     }
 
-    /** The mesh would take addresses that this host uses now. An overlay around a seed contains other networks on purpose. */
+    /** Refuses a mesh that would take addresses which this host uses now. */
     private void checkOverlay(Config config) throws ExitException {
-        if (!config.hasChosenOverlay() || call.has(Options.OVERLAPPING)) {
+        if (call.has(Options.OVERLAPPING)) {
             return;
         }
-        for (Overlaps.Overlap found : Overlaps.of(config)) {
+        for (Overlaps.Overlap found : Overlaps.endangered(config)) {
             Prefix overlay = found.overlay();
-            if (config.seeds().stream().flatMap(seed -> seed.address().stream()).anyMatch(overlay::contains)) {
-                continue;
-            }
             if (!found.isConnection()) {
                 throw ExitException.config(
                         "overlay-cidr: the mesh's " + overlay + " contains " + found.used()
                                 + ", which this host already uses, and a peer's subnet could hide it. Stop using it as a route, an address or a name server,"
                                 + " or start the mesh with another --overlay-cidr. To join anyway, add --force\nNothing was changed.");
             }
-            if (config.overlayUnreachable()) {
-                throw ExitException.config(
-                        "overlay-cidr: this host has a connection with "
-                                + found.used().base() + ", which is in the mesh's " + overlay
-                                + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
-            }
+            throw ExitException.config(
+                    "overlay-cidr: this host has a connection with "
+                            + found.used().base() + ", which is in the mesh's " + overlay
+                            + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
         }
     }
 

@@ -41,6 +41,7 @@ import io.onlink.feature.workload.Network;
 import io.onlink.feature.workload.command.NetworkCommand;
 import io.onlink.feature.workload.command.Runtimes;
 import io.onlink.host.preflight.ConfigFileCheck;
+import io.onlink.host.preflight.CutOffs;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -448,6 +449,7 @@ public final class SetCommand {
                 new Risks(before, after, GrantFiles.read(after, after.nodeIp()).authority());
         List<Risk> found = new ArrayList<>(risks.certain(Risks.Mesh.read(before)));
         Risks.lockOut(before, after).stream().map(Risk.Kind.ACCESS::of).forEach(found::add);
+        new CutOffs(before, after).find().stream().map(Risk.Kind.HOST::of).forEach(found::add);
         if (before.dns() && !after.dns()) {
             ResolverService.dependents().stream().map(Risk.Kind.WORKLOADS::of).forEach(found::add);
         }
@@ -486,14 +488,19 @@ public final class SetCommand {
     }
 
     private void adviseOnOthers(Config before, Config after) throws ExitException {
-        if (!InvitationPage.shared(before).equals(InvitationPage.shared(after))
-                || !before.authority().equals(after.authority())) {
-            out.println("note: stored invitations keep the old settings; "
-                    + (after.authority().isPresent()
-                            ? "invite the hosts that have not joined yet again"
-                            : "replace them with a new one from 'onlink invite'"));
-        }
         Rollout rollout = new Rollout(call, after, assignments);
+        if (!InvitationPage.shared(before).equals(InvitationPage.shared(after))
+                || !before.authority().equals(after.authority())
+                || !before.seeds().equals(after.seeds())
+                || before.onStop() != after.onStop()
+                || !rollout.meshWide(before.differences(after).stream()).isEmpty()) {
+            out.println(
+                    after.authority().isPresent()
+                            ? "note: stored invitations keep the old settings; invite the hosts that have not joined"
+                                    + " yet again"
+                            : "note: images, copies of the settings file and stored invitations keep the old settings;"
+                                    + " update them before you add a host");
+        }
         List<Setting> meshWide = rollout.meshWide(Stream.concat(
                 assignments.stream().map(Assignment::setting),
                 changes.keySet().stream()

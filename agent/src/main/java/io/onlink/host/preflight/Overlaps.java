@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * What this host uses inside the overlay besides the mesh: routes, addresses, name servers and the other ends of TCP
- * connections. {@code init}, {@code join}, {@code doctor} and the agent all judge by this reading.
+ * connections. {@code init}, {@code join}, {@code set}, {@code doctor} and the agent all judge by this reading.
  */
 public final class Overlaps {
     private static final int MAX_PROBLEMS = 4;
@@ -61,6 +61,22 @@ public final class Overlaps {
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }
+    }
+
+    /**
+     * Returns what {@code join} refuses, because the mesh would or could cut it off. An overlay around a seed contains
+     * other networks on purpose, and so does the default range around a fixed subnet.
+     */
+    public static List<Overlap> endangered(Config config) throws ExitException {
+        if (!config.hasChosenOverlay()) {
+            return List.of();
+        }
+        return of(config).stream()
+                .filter(one -> config.seeds().stream()
+                        .flatMap(seed -> seed.address().stream())
+                        .noneMatch(one.overlay::contains))
+                .filter(one -> !one.isConnection || config.overlayUnreachable())
+                .toList();
     }
 
     /**

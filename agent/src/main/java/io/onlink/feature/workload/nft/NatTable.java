@@ -13,6 +13,7 @@ import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Prefix;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.NetlinkConnection;
+import io.onlink.linux.nft.Conntrack;
 import io.onlink.linux.nft.NftBatch;
 import io.onlink.linux.nft.NftChain;
 import io.onlink.linux.nft.NftElement;

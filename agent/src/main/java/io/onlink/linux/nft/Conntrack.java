@@ -1,22 +1,26 @@
-package io.onlink.feature.workload.nft;
+package io.onlink.linux.nft;
 
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ip;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.AttributeReader;
+import io.onlink.linux.netlink.Errno;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkConnection;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
-import io.onlink.linux.nft.NftUapi;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes entries of the connection tracking table ({@code include/uapi/linux/netfilter/nfnetlink_conntrack.h}). */
-final class Conntrack {
+/** Lists and deletes tracked connections ({@code include/uapi/linux/netfilter/nfnetlink_conntrack.h}). */
+public final class Conntrack {
     // With NFNL_SUBSYS_CTNETLINK in the upper byte.
     private static final int IPCTNL_MSG_CT_NEW = 0x100;
     private static final int IPCTNL_MSG_CT_GET = 0x101;
@@ -44,7 +48,7 @@ final class Conntrack {
      *
      * @param which gets the source, and the destination after DNAT
      */
-    static int deleteUnanswered(NetlinkConnection connection, BiPredicate<Ip, Ip> which) throws KernelException {
+    public static int deleteUnanswered(NetlinkConnection connection, BiPredicate<Ip, Ip> which) throws KernelException {
         AtomicInteger found = new AtomicInteger();
         connection.request().start(IPCTNL_MSG_CT_GET, Uapi.NLM_F_DUMP).bytes(0, 0, 0, 0);
         NetlinkConnection.Decoder<Deletion> decoder = message -> {
@@ -62,6 +66,31 @@ final class Conntrack {
             deleted += connection.execute(message -> null).isEmpty() ? 1 : 0;
         }
         return deleted;
+    }
+
+    /**
+     * Returns the wanted addresses among the ends of the connections that have seen a reply. These include the
+     * connections of workloads. The result is empty if the kernel tracks none, or if this process may not list them.
+     */
+    public static Set<Ip> answered(Predicate<Ip> wanted) throws KernelException {
+        Set<Ip> found = new TreeSet<>();
+        try (NetlinkConnection connection =
+                new NetlinkConnection(() -> NetlinkConnection.connect(Uapi.NETLINK_NETFILTER))) {
+            connection.request().start(IPCTNL_MSG_CT_GET, Uapi.NLM_F_DUMP).bytes(0, 0, 0, 0);
+            NetlinkConnection.Decoder<Void> decoder = message -> {
+                AttributeReader entry = message.attributes(NftUapi.NFGENMSG_BYTES);
+                if ((entry.findBe32(CTA_STATUS, 0) & NftUapi.IPS_SEEN_REPLY) != 0) {
+                    Stream.of(source(entry.findNest(CTA_TUPLE_ORIG)), source(entry.findNest(CTA_TUPLE_REPLY)))
+                            .filter(end -> end != null && wanted.test(end))
+                            .forEach(found::add);
+                }
+                return null;
+            };
+            var unused = connection
+                    .dumpUntil(IPCTNL_MSG_CT_NEW, decoder, () -> found.size() >= MAX_ENTRIES)
+                    .orThrow("list the tracked connections", Errno.EPERM, Errno.EINVAL, Errno.EOPNOTSUPP);
+        }
+        return found;
     }
 
     private static @Nullable Deletion deletion(MessageReader message, BiPredicate<Ip, Ip> which)
