@@ -5,6 +5,7 @@ import io.onlink.base.error.ExitException;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
 import io.onlink.command.call.Questions;
+import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.Answers;
 import io.onlink.command.system.Compose;
@@ -55,8 +56,13 @@ public final class MonitoringCommand {
         Notifications notifications = Notifications.of(call, directory);
         boolean addsAlertmanager =
                 notifications.kind() == Notifications.Kind.WEBHOOK && !Files.exists(directory.resolve("alertmanager"));
-        Answers.Targets targets = AgentLookup.find(call).targets();
-        Map<String, String> files = files(targets.url());
+        AgentClient agent = AgentLookup.find(call);
+        Answers.Targets targets = agent.targets();
+        Optional<String> name = SeedName.forDiscovery(call, agent);
+        String url = name.map(host ->
+                        "http://" + host + targets.url().substring(targets.url().lastIndexOf(':')))
+                .orElse(targets.url());
+        Map<String, String> files = files(url);
         notifications.addTo(files, MonitoringCommand::resource);
         List<String> different = files.entrySet().stream()
                 .filter(file -> differs(directory.resolve(file.getKey()), file.getValue()))
@@ -80,8 +86,10 @@ public final class MonitoringCommand {
                         .println("onlink: warning: another program uses port " + port
                                 + " of this host; stop it, or start the directory on another machine"));
         targets.warnings().forEach(line -> call.streams().err().println("onlink: warning: " + line));
-        call.out().println("wrote " + directory + "; Prometheus gets the hosts from " + targets.url());
-        call.out().println("If this host leaves the mesh or changes its address, write the directory again.");
+        call.out().println("wrote " + directory + "; Prometheus gets the hosts from " + url);
+        call.out()
+                .println(name.map(host -> "Keep " + host + " pointed at members of the mesh.")
+                        .orElse("If this host leaves the mesh or changes its address, write the directory again."));
         call.out().println(notifications.summary());
         Optional<String> compose = Compose.command();
         if (call.isInImage()) {

@@ -8,8 +8,6 @@ import io.onlink.base.error.Privileges;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
-import io.onlink.core.gossip.swim.Contact;
-import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.Reconciler;
@@ -17,11 +15,10 @@ import io.onlink.core.route.plan.LinkPlan;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.AtomicFiles;
 import io.onlink.core.state.FactsFile;
-import io.onlink.core.state.PeerCacheFile;
-import io.onlink.core.state.RejoinFile;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.extension.underlay.NetworkCard;
 import io.onlink.extension.underlay.NodeIp;
+import io.onlink.extension.underlay.SeedLookup;
 import io.onlink.feature.hostcheck.Coexistence;
 import io.onlink.feature.hostcheck.ManagerFiles;
 import io.onlink.linux.model.Change;
@@ -34,12 +31,9 @@ import io.onlink.linux.model.Links;
 import io.onlink.linux.model.Route;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -392,7 +386,7 @@ public final class HostSetup {
      * resolves, the routes to the peers that the agent knew before its restart are used.
      */
     private Ipv4 detectNodeIp(List<Seed> seeds) throws ExitException, KernelException {
-        Optional<SeedLookup.Found> found = new SeedLookup(InetAddress::getAllByName, SeedLookup.TIMEOUT).first(seeds);
+        Optional<SeedLookup.Found> found = SeedLookup.system().first(seeds);
         if (found.isEmpty()) {
             return nodeIpByPreviousPeers();
         }
@@ -417,25 +411,14 @@ public final class HostSetup {
      * after a power failure of a whole site, name servers reached through the mesh are unreachable until a host starts.
      */
     private Ipv4 nodeIpByPreviousPeers() throws ExitException, KernelException {
-        Map<Ipv4, Ipv4> sources = new LinkedHashMap<>();
         Dump dump = kernel.dump();
-        for (Advertisement advert : PeerCacheFile.read(config.stateDir())) {
-            NodeIp.sourceFor(advert.nodeIp(), dump, linux).ifPresent(source -> sources.put(advert.nodeIp(), source));
-        }
-        if (sources.isEmpty()) {
-            // After this host has left the mesh, its stored list of peers is empty, but the file that it keeps for
-            // joining again still lists members.
-            for (Contact member : RejoinFile.read(config.stateDir())) {
-                NodeIp.sourceFor(member.ip(), dump, linux).ifPresent(source -> sources.put(member.ip(), source));
-            }
-        }
+        Optional<Map.Entry<Ipv4, Ipv4>> known = NodeIp.routeToPreviousPeer(config, dump, linux);
         if (config.seeds().isEmpty()) {
-            return firstNodeIp(mostFrequent(sources).map(Map.Entry::getKey).orElse(NodeIp.ELSEWHERE), dump);
+            return firstNodeIp(known.map(Map.Entry::getKey).orElse(NodeIp.ELSEWHERE), dump);
         }
         String none = "none of the seeds " + config.seeds() + " resolves to an IPv4 address of another host";
-        Map.Entry<Ipv4, Ipv4> route = mostFrequent(sources)
-                .orElseThrow(
-                        () -> ExitException.unavailable("node-ip: cannot be detected: " + none + "; set --node-ip"));
+        Map.Entry<Ipv4, Ipv4> route = known.orElseThrow(
+                () -> ExitException.unavailable("node-ip: cannot be detected: " + none + "; set --node-ip"));
         detectedBy = route.getKey();
         LOG.warn(
                 "{}; node IP {} detected by the route to {}, a peer of the previous run",
@@ -461,22 +444,6 @@ public final class HostSetup {
                         ? "the default route"
                         : "the route to " + target + ", a peer of the previous run");
         return source;
-    }
-
-    /**
-     * Returns an entry of {@code sources} with the most frequent source address. The majority decides, because a single
-     * peer's address may fall into a local network of this host, such as that of docker0. An entry whose key equals its
-     * value describes this host itself, and is ignored.
-     *
-     * @param sources a map from each peer's address to the source address of this host's route to that peer
-     */
-    static Optional<Map.Entry<Ipv4, Ipv4>> mostFrequent(Map<Ipv4, Ipv4> sources) {
-        List<Map.Entry<Ipv4, Ipv4>> others = sources.entrySet().stream()
-                .filter(route -> !route.getKey().equals(route.getValue()))
-                .toList();
-        Map<Ipv4, Long> counts =
-                others.stream().collect(Collectors.groupingBy(Map.Entry::getValue, Collectors.counting()));
-        return others.stream().max(Comparator.comparingLong(route -> counts.getOrDefault(route.getValue(), 0L)));
     }
 
     private static String addresses(Dump dump) {

@@ -18,6 +18,7 @@ import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.extension.original.OriginalState;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Change;
 import io.onlink.linux.model.Dump;
@@ -67,7 +68,7 @@ class HostSetupTest {
             String[] ends = way.split(" ", -1);
             sources.put(Ipv4.parse(ends[0]), Ipv4.parse(ends[1]));
         }
-        return HostSetup.mostFrequent(sources)
+        return NodeIp.mostFrequent(sources)
                 .map(way -> way.getKey() + " " + way.getValue())
                 .orElse("none");
     }

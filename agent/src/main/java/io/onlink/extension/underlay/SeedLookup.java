@@ -1,4 +1,4 @@
-package io.onlink.host.preflight;
+package io.onlink.extension.underlay;
 
 import io.onlink.base.config.Seed;
 import io.onlink.base.inet.Ip;
@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Resolves the seeds once at the start. Resolves all names in parallel, because each takes long without DNS. */
-final class SeedLookup {
+/** Resolves the seeds once, for an agent's start or for a command. Resolves all names in parallel, because each takes long without DNS. */
+public final class SeedLookup {
     /** Names that are resolved at the same time. */
     private static final int AT_ONCE = 16;
 
@@ -35,7 +35,7 @@ final class SeedLookup {
     }
 
     /** A seed and its first address that is not loopback. On Debian a host's own name resolves to 127.0.1.1. */
-    record Found(Seed seed, Ipv4 address) {}
+    public record Found(Seed seed, Ipv4 address) {}
 
     /** A name that takes longer than the timeout has no address. */
     SeedLookup(Resolver resolver, Duration timeout) {
@@ -43,8 +43,13 @@ final class SeedLookup {
         this.timeout = timeout;
     }
 
+    /** Returns a lookup that asks this host's resolver. */
+    public static SeedLookup system() {
+        return new SeedLookup(InetAddress::getAllByName, TIMEOUT);
+    }
+
     /** The first seed that resolves to another host; empty if none does. */
-    Optional<Found> first(List<Seed> seeds) {
+    public Optional<Found> first(List<Seed> seeds) {
         try (Worker threads = new Worker("onlink-seeds", AT_ONCE)) {
             List<CompletableFuture<Optional<Ipv4>>> addresses = seeds.stream()
                     .map(seed -> seed.address().isPresent()
@@ -63,20 +68,21 @@ final class SeedLookup {
 
     private CompletableFuture<Optional<Ipv4>> resolveOn(Worker threads, String host) {
         CompletableFuture<Optional<Ipv4>> address = new CompletableFuture<>();
-        threads.execute(() -> address.complete(resolve(host)));
+        threads.execute(() -> address.complete(addresses(host).stream().findFirst()));
         return address.completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private Optional<Ipv4> resolve(String host) {
+    /** Returns the IPv4 addresses of the name, without loopback addresses. It waits as long as the resolver does. */
+    public List<Ipv4> addresses(String host) {
         try {
             return Arrays.stream(resolver.addresses(host))
                     .filter(Inet4Address.class::isInstance)
                     .map(address -> Ip.of(address.getAddress()).v4())
                     .filter(address -> !address.isLoopback())
-                    .findFirst();
+                    .toList();
         } catch (UnknownHostException e) {
             LOG.debug("resolving {}", host, e);
-            return Optional.empty();
+            return List.of();
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.onlink.host.preflight;
+package io.onlink.extension.underlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
