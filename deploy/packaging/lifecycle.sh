@@ -57,7 +57,8 @@ before_removal() {
     # The peers remove their routes at once.
     if [ -S /run/onlink/onlink.sock ]; then onlink leave | grep -v '^the service joins again' || true; fi
     if systemd_runs; then
-        control stop onlink.service onlink-key.path onlink-names.path onlink-names.service onlink-network.path
+        control stop onlink.service onlink-key.path onlink-key.service
+        control stop onlink-names.path onlink-names.service onlink-network.path
     fi
     onlink cleanup || echo "onlink: some changes of this host are left; see above" >&2
     remove_class_archive

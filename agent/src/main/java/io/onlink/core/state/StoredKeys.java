@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The state file {@code keys}: the mesh keys that {@code onlink key rotate} has made. It exists because the agent
- * cannot write the key file, in which the user has configured the mesh keys.
+ * cannot write the key file; {@code onlink key save} copies the keys there.
  *
  * @param keys the mesh keys, first the one to encrypt with
  * @param replaced the fingerprints of the keys that rotations have replaced, the oldest first. If the key file still
@@ -46,8 +46,8 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
 
     /**
      * Returns a copy that makes the agent use the mesh keys {@code next} in place of those in the user's key {@code
-     * file}. It marks the file's first key and all keys outside {@code next} as replaced. The file's other keys are not
-     * marked, so the user can still remove them by editing the file.
+     * file}. It marks the file's first key, the key in use and all keys outside {@code next} as replaced. The file's
+     * other keys are not marked, so the user can still remove them by editing the file.
      */
     public StoredKeys with(List<MeshKey> next, Keyring file) {
         Set<String> all = new LinkedHashSet<>(replaced);
@@ -55,6 +55,8 @@ public record StoredKeys(List<MeshKey> keys, List<String> replaced, String rotat
                 .filter(key -> !next.contains(key))
                 .forEach(key -> all.add(key.fingerprint()));
         all.add(file.fingerprints().get(0));
+        // Under systemd, "file" is a copy from the agent's start. The key file may have got the keys in use since.
+        keys.stream().limit(1).forEach(key -> all.add(key.fingerprint()));
         // The key file's fingerprints go last, so that the limit MAX_REPLACED never drops them.
         file.fingerprints().stream().filter(all::remove).forEach(all::add);
         return new StoredKeys(next, List.copyOf(all), rotation);

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,22 @@ class StoredKeysTest {
 
         assertThat(StoredKeys.read(directory).over(ring(later)).keys())
                 .isEqualTo(ring(counting).keys());
+    }
+
+    /** The agent keeps the copy of the key file from its start, while systemd saves each step's keys, or misses some. */
+    @Test
+    void everySavedKeyFileGivesTheKeysOfTheLatestStep() {
+        StoredKeys stored = StoredKeys.NONE;
+        List<Keyring> saved = new ArrayList<>(List.of(ring("0")));
+        for (String step : List.of("01", "10", "1", "12", "21", "213", "321", "3", "34", "43", "4")) {
+            stored = stored.with(ring(step).keys(), ring("0"));
+            for (Keyring file : saved) {
+                assertThat(stored.over(file).keys())
+                        .as("step %s with the file %s", step, file)
+                        .isEqualTo(ring(step).keys());
+            }
+            saved.add(ring(step));
+        }
     }
 
     @Test

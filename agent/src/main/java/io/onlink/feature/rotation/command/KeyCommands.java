@@ -2,25 +2,33 @@ package io.onlink.feature.rotation.command;
 
 import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
+import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.crypto.Keyring;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.error.IoErrors;
 import io.onlink.command.call.Interruption;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
+import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.KeyJob;
-import io.onlink.command.system.HostFiles;
 import io.onlink.command.system.HostKeys;
 import io.onlink.command.system.HostSettings;
+import io.onlink.command.system.SettingsLock;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.state.AtomicFiles;
 import io.onlink.core.status.JobLines;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.grants.command.GrantSession;
 import io.onlink.feature.grants.command.Granting;
 import io.onlink.feature.grants.command.Holder;
 import io.onlink.feature.grants.command.token.Tokens;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -197,15 +205,40 @@ public final class KeyCommands {
         if (new HostSettings(call).isGiven(Setting.STATE_DIR) && !Files.isDirectory(config.stateDir())) {
             throw ExitException.config("--state-dir: " + config.stateDir() + " is no directory; give the agent's");
         }
-        HostKeys keys = HostKeys.read(config.keyFile(), config.stateDir());
-        Keyring current = keys.current();
-        if (current.keys().equals(keys.file().keys())) {
-            call.out().println(config.keyFile() + " has the mesh keys " + current + " already");
-        } else {
-            HostFiles.writeSecret(config.keyFile(), current.text());
-            call.out().println("wrote the mesh keys " + current + " to " + config.keyFile());
-        }
+        call.out().println(saveKeys(config, call.streams().err()));
         return call.written(0);
+    }
+
+    /** Writes the keys in use to the key file, and returns what to print. systemd may be doing the same. */
+    private static String saveKeys(Config config, PrintStream err) throws ExitException {
+        Path file = config.keyFile();
+        HostKeys keys = HostKeys.read(file, config.stateDir());
+        if (keys.current().keys().equals(keys.file().keys())) {
+            return file + " has the mesh keys " + keys.current() + " already";
+        }
+        SettingsLock lock = SettingsLock.take(file, SettingsLock.PATIENCE, err);
+        try (lock) {
+            Keyring current = HostKeys.read(file, config.stateDir()).current();
+            AtomicFiles.edit(file, current.text().getBytes(StandardCharsets.US_ASCII));
+            return "wrote the mesh keys " + current + " to " + file;
+        } catch (IOException e) {
+            throw ExitException.config("cannot write " + file + ": " + IoErrors.text(e));
+        }
+    }
+
+    /** Saves the keys also after a rotation that has failed, because the hosts may use the new key already. */
+    private void rotateAndSave(KeyJob.Result plan) throws ExitException {
+        try {
+            var unused = jobs.run(KeyJob.rotate(plan.id(), jobs.approve(plan)));
+        } finally {
+            try {
+                List<String> flags = AgentLookup.flags(call);
+                Config config = new ConfigReader().readWithAnySubnet(flags, call.environment());
+                var unused = saveKeys(config, call.streams().err());
+            } catch (ConfigException | ExitException e) {
+                call.streams().err().println("onlink: warning: the key file still has the old key: " + e.getMessage());
+            }
+        }
     }
 
     /** Changes the mesh key. The authority then frees the names and subnets of the hosts that have not got the key. */
@@ -221,7 +254,7 @@ public final class KeyCommands {
                 interruption) {
             List<Holder> unusedBefore =
                     locked == null ? List.of() : locked.granting().unused();
-            var unused = jobs.run(KeyJob.rotate(plan.id(), jobs.approve(plan)));
+            rotateAndSave(plan);
             if (locked != null) {
                 free(locked, unusedBefore);
             }

@@ -26,12 +26,13 @@ public final class RotationCommands {
                     $ onlink key list"""),
             new Command("rotate", "Commands", with(PLACE, FORCE, Options.APPROVER), KeyCommands::rotate, """
                     Give all hosts a new mesh key, without loss of a packet.
-                    All hosts need accept-keys: true. After an interruption, run it again. Stored invitations end.
+                    All hosts need accept-keys: true. After an interruption, run it again.
+                    Images, invitations and copies of the key file with the old key no longer work.
                     $ onlink key rotate"""),
             new Command("save", "Commands", ALL, KeyCommands::save, """
                     Write the present mesh key to the key file.
-                    After a rotation the key is only in the state directory. Run this before you copy or back up \
-                    the key file.
+                    The systemd service does this after each rotation. Without it, run this before you copy or back \
+                    up the key file.
                     $ onlink key save"""));
 
     public static final List<Command> COMMANDS = List.of(
