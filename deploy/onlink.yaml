@@ -184,8 +184,8 @@ seed: [seed1.example.net, seed2.example.net]
 # set.
 #hold: 60s
 
-# What peers do with this host's routes when the agent gets SIGTERM: stay (keep them; hold can limit the time)
-# or leave (remove them at once).
+# What peers do with this host's routes when the agent gets SIGTERM: stay (keep them; hold can limit the
+# time), leave (remove them at once), or leave-on-poweroff (leave only if systemd powers the host off).
 #on-stop: stay
 
 # Whether to turn on IP forwarding for the mesh's packets. The host does not route between its other networks,

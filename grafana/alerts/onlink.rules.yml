@@ -632,12 +632,13 @@ groups:
             increase(onlink_gossip_unknown_key_total[5m])
             unless on (job, instance) (min_over_time(onlink_members{state="alive"}[5m]) == 0 and on (job) onlink_members{state="alive"} > 0)
           ) > 0
+          or group by (job, address) (onlink_gossip_retired_key)
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: 'A host uses a mesh key that others do not have.'
-          description: '{{ $labels.address }} in job {{ $labels.job }} encrypts gossip with an unknown key and will drop out of the mesh. First: onlink status on that host.'
+          description: '{{ $labels.address }} in job {{ $labels.job }} encrypts gossip with an unknown or retired key, so it cannot be a member. If it is new, its image is outdated. First: onlink status on that host.'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkKeyLeftBehind.md
       - alert: OnlinkKeyFileBad
         expr: onlink_gossip_key_file_bad == 1
@@ -727,6 +728,17 @@ groups:
           summary: 'The mesh is running out of subnets.'
           description: '{{ $labels.range }} has room for {{ $value }} more hosts. Further ones will get no subnet. First: onlink members'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkSubnetsLow.md
+      - alert: OnlinkSeedsGone
+        # Old hosts may keep old seeds. One host with a live seed shows that the settings for new hosts are updated.
+        expr: |-
+          max by (job) (onlink_seeds_alive unless on (job, instance) instance:onlink_stranger) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'No seed leads to a live member.'
+          description: 'A new host with the settings of job {{ $labels.job }} cannot join. The present hosts are not affected. First: onlink status'
+          runbook_url: https://onlink.example/grafana/runbooks/OnlinkSeedsGone.md
       - alert: OnlinkAddressesLow
         expr: |-
           min by (job, instance, range) (onlink_pool_free{kind="addresses"} <= round(0.1 * (onlink_pool_size > 1)))

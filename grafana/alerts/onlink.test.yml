@@ -1259,12 +1259,23 @@ tests:
           - exp_labels: { severity: 'warning', job: 'onlink', address: '192.0.2.9' }
             exp_annotations:
               summary: 'A host uses a mesh key that others do not have.'
-              description: '192.0.2.9 in job onlink encrypts gossip with an unknown key and will drop out of the mesh. First: onlink status on that host.'
+              description: '192.0.2.9 in job onlink encrypts gossip with an unknown or retired key, so it cannot be a member. If it is new, its image is outdated. First: onlink status on that host.'
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkKeyLeftBehind.md
     promql_expr_test:
       - eval_time: 20m
         expr: 'count(ALERTS{alertname!="OnlinkKeyLeftBehind"})'
         exp_samples: []
+  - name: OnlinkKeyLeftBehind fires for a host that keeps trying with a retired key, and not for a short attempt
+    interval: 30s
+    input_series:
+      - { series: 'onlink_gossip_retired_key{job="onlink", instance="a", address="192.0.2.8"}', values: '1x6 stale' }
+      - { series: 'onlink_gossip_retired_key{job="onlink", instance="a", address="192.0.2.9"}', values: '1x60' }
+      - { series: 'onlink_gossip_retired_key{job="onlink", instance="b", address="192.0.2.9"}', values: '1x60' }
+    promql_expr_test:
+      - eval_time: 11m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkKeyLeftBehind", address="192.0.2.9"}', value: 1 }
   - name: OnlinkKeyLeftBehind believes a host without peers only if no host has peers
     interval: 30s
     input_series:
@@ -1699,6 +1710,23 @@ tests:
       - eval_time: 20m
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples: []
+  - name: OnlinkSeedsGone fires, and nothing else
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
+      - { series: 'onlink_seeds_alive{job="onlink", instance="a"}', values: '0x60' }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkSeedsGone"}', value: 1 }
+  - name: OnlinkSeedsGone is silent while one host has a live seed
+    interval: 30s
+    input_series:
+      - { series: 'onlink_seeds_alive{job="onlink", instance="a"}', values: '0x60' }
+      - { series: 'onlink_seeds_alive{job="onlink", instance="b"}', values: '1x60' }
+    promql_expr_test:
+      - { eval_time: 20m, expr: 'ALERTS{alertname="OnlinkSeedsGone"}', exp_samples: [] }
   - name: OnlinkAddressesLow fires, and nothing else
     interval: 30s
     input_series:

@@ -29,6 +29,7 @@ import io.onlink.feature.report.Requests.Page;
 import io.onlink.feature.report.Requests.Question;
 import io.onlink.feature.report.Roster;
 import io.onlink.feature.report.SilentMembers;
+import io.onlink.feature.rotation.RetiredKeys;
 import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import java.nio.charset.StandardCharsets;
@@ -75,6 +76,8 @@ public final class MeshApi implements Subsystem {
     private final Roster roster;
     private final Supplier<Map<String, String>> settings;
     private final Supplier<Set<String>> defaults;
+    private final RetiredKeys retired;
+    private volatile boolean askedForRetired;
     private final Refusals refusals;
     private long refusalsAskedAt = System.nanoTime() - REFUSALS_PAUSE;
     private final Requests requests;
@@ -99,8 +102,10 @@ public final class MeshApi implements Subsystem {
             Supplier<Map<String, String>> settings,
             Supplier<Set<String>> defaults,
             ProbeResults probes,
+            RetiredKeys retired,
             Requests.Sender sender) {
         this.status = status;
+        this.retired = retired;
         this.otherKeys = otherKeys;
         this.roster = roster;
         this.settings = settings;
@@ -162,6 +167,7 @@ public final class MeshApi implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         askWhoHasLeft(report);
+        askForRetiredKeys(report);
         askWhoIsSilent(silent.afterPass(report, System.nanoTime()));
         askWhoRefuses(report, System.nanoTime());
     }
@@ -238,6 +244,21 @@ public final class MeshApi implements Subsystem {
         }
     }
 
+    /** Asks which keys were retired before this host joined. A later pass asks again if no member has answered. */
+    private void askForRetiredKeys(PassReport report) {
+        if (askedForRetired || report.members().alive() == 0) {
+            return;
+        }
+        requests.ask(witnesses(), new Question(Page.RETIRED, 0)).ifPresent(answers -> {
+            askedForRetired = true;
+            FatalErrors.onResult(answers, byBoot -> {
+                retired.hear(byBoot.values().stream()
+                        .flatMap(answer -> new String(answer.body(), StandardCharsets.UTF_8).lines()));
+                askedForRetired = byBoot.values().stream().anyMatch(answer -> answer.outcome() != Outcome.BUSY);
+            });
+        });
+    }
+
     private List<Long> witnesses() {
         return roster.members().stream()
                 .filter(MemberStatus::canBeAsked)
@@ -286,6 +307,8 @@ public final class MeshApi implements Subsystem {
             case VERDICT -> bytes(StatusPage.verdict(status.get()) + "\n");
             case LEFT -> ReportCodec.encodeBoots(roster.left());
             case SILENT -> bytes(silent.answer());
+            case RESERVED -> bytes(roster.reserved().text(Requests.MAX_BYTES));
+            case RETIRED -> bytes(String.join("\n", retired.all()));
         };
     }
 

@@ -59,6 +59,7 @@ public final class DryRun {
                     () -> MeshWide.of(config, startup.keys().keyring(), Optional.empty()),
                     () -> MeshWide.defaults(config),
                     PathFacts.NONE,
+                    startup.keys().retiredKeys(),
                     gossip.driver().delivery()::send));
             api.joined(new ControlApi.Member(roster, meshApi, Optional::empty, Optional::empty, Map::of));
             core.start(startup, gossip, AddressQuestions.Adviser.NONE);

@@ -73,6 +73,7 @@ final class HostMemory {
     /** Records this machine's identity and node key after a successful start, which has claimed the subnets. */
     void started(Ipv4 nodeIp, NodeKey key) {
         facts.keep(Fact.MACHINE, FactsFile.machine(machineId, nodeIp));
+        facts.keep(Fact.NODE_IP, List.of(nodeIp));
         facts.keep(Fact.NEW_KEY, List.of());
         NodeKeyFile.settle(disk, config.nodeName(), key);
     }

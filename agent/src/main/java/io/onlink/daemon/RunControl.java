@@ -13,7 +13,6 @@ import io.onlink.core.loop.Agent;
 import io.onlink.core.loop.EventQueue;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.state.FactsFile;
-import io.onlink.core.state.NodeStateFile;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.extension.LiveConfig;
 import java.time.Duration;
@@ -37,6 +36,18 @@ public final class RunControl implements ControlApi.Agent {
      * host shuts down.
      */
     private static final String SHUTDOWN = "shutdown";
+
+    /** This marker asks the service manager for the next two. It exists as long as the agent would use them. */
+    private static final String LEAVES = "leave-on-poweroff";
+
+    /** The service manager creates this marker besides {@link #SHUTDOWN} if the host does not reboot. */
+    private static final String POWEROFF = "poweroff";
+
+    /** At a power-off, this marker exists until the host's other services have stopped. */
+    private static final String SERVICES_STOP = "services-stop";
+
+    /** The leave waits at most this long for those services, because a cloud may cut the power after 30 s. */
+    private static final Duration GRACE = Duration.ofSeconds(20);
 
     /** At a shutdown, the agent waits this long, so that gossip repeats the last advertisement in five rounds. */
     private static final Duration LAST_ROUNDS = Duration.ofSeconds(1);
@@ -95,6 +106,7 @@ public final class RunControl implements ControlApi.Agent {
 
     /** Marks the run as ended, and removes the shutdown hook, which would keep the run's objects in memory. */
     void close() {
+        boolean unused = given.runDir().resolve(LEAVES).toFile().delete();
         ended.countDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
@@ -111,6 +123,9 @@ public final class RunControl implements ControlApi.Agent {
     /** Notes that this host has joined the mesh, so that a signal must stop the loop and wait for it. */
     void joined() {
         joined = true;
+        if (given.onStop() == Config.OnStop.LEAVE_ON_POWEROFF) {
+            boolean unused = given.runDir().resolve(LEAVES).toFile().mkdir();
+        }
     }
 
     /** Asks the loop to end this run after the current pass. */
@@ -160,10 +175,10 @@ public final class RunControl implements ControlApi.Agent {
      *
      * @param drain takes this host's instances of services out of DNS. It runs only if the whole host shuts down
      */
-    int stopped(Core.Joined mesh, NodeStateFile state, Runnable drain) throws InterruptedException {
+    int stopped(Core.Joined mesh, Startup startup, Runnable drain) throws InterruptedException {
         End reason = reason();
         if (reason == End.RENUMBER) {
-            state.surrender();
+            startup.state().surrender();
             String text =
                     "another host has " + subnets.stream().map(Prefix::toString).collect(Collectors.joining(" or "))
                             + ", so this host chooses another subnet now; 'onlink status' shows it in a few seconds. Then give the"
@@ -173,6 +188,11 @@ public final class RunControl implements ControlApi.Agent {
         }
         if (given.onStop() == Config.OnStop.LEAVE && !reason.startsAgain()) {
             mesh.membership().leave();
+        } else if (given.onStop() == Config.OnStop.LEAVE_ON_POWEROFF
+                && given.runDir().resolve(POWEROFF).toFile().delete()) {
+            handOver(mesh.agent(), drain);
+            leaveAtPowerOff(mesh, startup);
+            return 0;
         } else if (given.runDir().resolve(SHUTDOWN).toFile().delete()) {
             handOver(mesh.agent(), drain);
         }
@@ -182,6 +202,21 @@ public final class RunControl implements ControlApi.Agent {
                         : "stopped; routes stay. To remove them: onlink cleanup");
         refuseLeave();
         return reason == End.NEW_NODE_IP ? ExitException.UNAVAILABLE : 0;
+    }
+
+    private void leaveAtPowerOff(Core.Joined mesh, Startup startup) throws InterruptedException {
+        refuseLeave();
+        long began = System.nanoTime();
+        while (given.runDir().resolve(SERVICES_STOP).toFile().exists() && System.nanoTime() - began < GRACE.toNanos()) {
+            Thread.sleep(100);
+        }
+        // If this host ever boots again, it must not take its subnet from a successor, nor expect the hosts that have
+        // left meanwhile.
+        startup.state().loseSeniority(subnets);
+        mesh.peerCache().keep(List.of());
+        startup.register().clear();
+        mesh.membership().leave();
+        LOG.info("left the mesh, because this host powers off");
     }
 
     /**
@@ -251,10 +286,12 @@ public final class RunControl implements ControlApi.Agent {
      */
     private void stopOnSignal() {
         if (joined) {
+            long seconds =
+                    STOP_SECONDS + (given.runDir().resolve(POWEROFF).toFile().exists() ? GRACE.toSeconds() : 0);
             events.stop();
             try {
-                if (!ended.await(STOP_SECONDS, TimeUnit.SECONDS)) {
-                    LOG.warn("the agent did not stop within {} s; exiting without waiting for it", STOP_SECONDS);
+                if (!ended.await(seconds, TimeUnit.SECONDS)) {
+                    LOG.warn("the agent did not stop within {} s; exiting without waiting for it", seconds);
                     Logging.end();
                 }
             } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package io.onlink.daemon;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.base.thread.FatalErrors;
 import io.onlink.control.LoopWatchdog;
 import io.onlink.core.gossip.GossipDriver;
 import io.onlink.core.gossip.MembershipException;
@@ -10,16 +11,21 @@ import io.onlink.core.gossip.transport.GossipSockets;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.gossip.wire.FrameType;
 import io.onlink.core.loop.EventQueue;
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.state.RejoinFile;
 import io.onlink.feature.boot.EarlyAccess;
 import io.onlink.feature.nat.AddressQuestions;
+import io.onlink.feature.report.Requests;
 import io.onlink.feature.subnet.AutoSubnet;
 import io.onlink.feature.subnet.SubnetSearch;
 import io.onlink.feature.workload.Workloads;
 import io.onlink.linux.model.KernelException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,7 +72,9 @@ record SearchRun(Core core, Startup loaded, EventRouter router) {
             if (loaded.memory().startsNewMesh(loaded.keys().keyring())) {
                 search.startsNewMesh();
             }
-            new Messenger(sockets, driver).listen(FrameType.SUBNET_ACK, (from, boot, payload) -> {
+            Messenger messenger = new Messenger(sockets, driver);
+            search.fetchFrom((member, done) -> fetchReservations(messenger, member, done));
+            messenger.listen(FrameType.SUBNET_ACK, (from, boot, payload) -> {
                 boolean valid = search.receive(boot, payload);
                 events.pathsChanged();
                 return valid;
@@ -86,6 +94,19 @@ record SearchRun(Core core, Startup loaded, EventRouter router) {
         loaded.memory().directory().flush();
         events.forgetGossip();
         return Optional.of(loaded.withSubnets(auto.subnets(chosen.get())));
+    }
+
+    /** Only one question is open at a time, and most hosts ask none. So each question has its own {@link Requests}. */
+    private void fetchReservations(Messenger messenger, Advertisement member, Consumer<ReservedSubnets> done) {
+        Requests requests = new Requests(messenger::send, question -> new byte[0]);
+        messenger.listen(FrameType.REPLY, (from, boot, payload) -> requests.reply(boot, payload));
+        Requests.Question question = new Requests.Question(Requests.Page.RESERVED, 0);
+        FatalErrors.onResult(requests.ask(List.of(member.boot()), question).orElseThrow(), answers -> {
+            Requests.Answer answer = answers.get(member.boot());
+            done.accept(ReservedSubnets.parse(answer == null ? "" : new String(answer.body(), StandardCharsets.UTF_8)));
+            core.events.pathsChanged();
+            requests.close();
+        });
     }
 
     /**

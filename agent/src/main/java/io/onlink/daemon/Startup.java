@@ -127,6 +127,7 @@ public record Startup(
         KeyReloader keys = core.add(keys(config, disk, proofs, core));
         HostMemory memory = new HostMemory(config, disk, FactsFile.MACHINE_ID);
         memory.returnWith(keys.keyring());
+        keys.retiredKeys().keepIn(memory.facts());
         Ipv4 nodeIp = host.nodeIp(memory.seeds());
         NodeKeyPair nodeKey = NodeKeyFile.readOrCreate(disk, config.nodeName());
         GrantFiles grants = GrantFiles.read(config, nodeIp, nodeKey.key());
@@ -140,6 +141,7 @@ public record Startup(
                         Optional.of(nodeKey.key()),
                         KnownNode.Granted.of(grants.grant()),
                         0));
+        keys.exempt(exclusions);
         HostRegister register = new HostRegister(
                 ListFile.hosts(disk), exclusions::isRemoved, InstantSource.system(), new HostHistory(core.history));
 

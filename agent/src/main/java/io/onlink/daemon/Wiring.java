@@ -221,7 +221,7 @@ final class Wiring {
         Optional<Authority> authority = startup.grants().authority();
 
         core.add(new CarrierReport(carriers, System::nanoTime, history));
-        core.add(new StaleSeeds(config.seeds(), self, driver::namedSeeds, register::gone));
+        core.add(new StaleSeeds(config.seeds(), self, driver::namedSeeds));
         core.add(new SharedAddresses(self, history));
         core.add(new SizeReport(driver::isFull, history));
         Roster roster = core.add(new Roster(
@@ -258,6 +258,7 @@ final class Wiring {
                         MeshWide.of(core.settings.get(), startup.keys().keyring(), authority))),
                 () -> MeshWide.defaults(core.settings.get()),
                 paths,
+                startup.keys().retiredKeys(),
                 driver.delivery()::send));
         pages.set(new FeaturePages(
                 services,
@@ -273,7 +274,7 @@ final class Wiring {
 
         core.start(startup, gossip, natHosts::advise);
         if (!core.runLoop(startup, self, mesh)) {
-            return core.control.stopped(mesh, startup.state(), services.local()::drainUntilRestart);
+            return core.control.stopped(mesh, startup, services.local()::drainUntilRestart);
         }
         // From now on, no new container or VM may get an address from this host's subnet.
         workloads.leave(false);

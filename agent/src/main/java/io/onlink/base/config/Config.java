@@ -369,7 +369,8 @@ public record Config(
     /** What peers do with this host's routes after SIGTERM. */
     public enum OnStop {
         STAY,
-        LEAVE
+        LEAVE,
+        LEAVE_ON_POWEROFF
     }
 
     /** The format of log lines. */

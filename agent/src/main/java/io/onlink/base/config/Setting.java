@@ -57,7 +57,8 @@ public enum Setting {
             Form.many("HOST[:PORT]", "", "none"),
             "A node through which this node joins the mesh: IPv4 address or DNS name, port 5114 unless given; at most"
                     + " 256.",
-            "Two or three long-lived nodes, the same list on every node. The first node of a mesh needs none."),
+            "A DNS name with the node IPs of two or three long-lived nodes, or those addresses; the same on every node."
+                    + " A load balancer or a virtual address does not work. The first node of a mesh needs none."),
     EPHEMERAL(
             Form.one("BOOLEAN", "", "false"),
             "Whether this host is short-lived. When it shuts down or dies, the other hosts forget it as if it had left.",
@@ -101,7 +102,8 @@ public enum Setting {
             Form.one("FILE", "", "/etc/onlink/key"),
             "The file with the mesh's keys, one per line as 'onlink keygen' prints them. Gossip is encrypted with the"
                     + " first key and decrypted with any of them.",
-            "The same file on every node, owned by root, mode 600. 'onlink key rotate' changes the key without writing this file, so run 'onlink key save' before you copy it."),
+            "The same file on every node, owned by root, mode 600. The systemd service writes the key of a rotation"
+                    + " to it; without the service, run 'onlink key save' before you copy it."),
     INSECURE(
             Form.one("BOOLEAN", "", "false").scope(INVITED),
             "Whether to run without a key file. Any host that reaches the gossip port can then change this host's"
@@ -302,10 +304,10 @@ public enum Setting {
                     + " route is worse than none."),
     ON_STOP(
             Form.one("WHAT", "", "stay"),
-            "What peers do with this host's routes when the agent gets SIGTERM: stay (keep them; hold can limit the time)"
-                    + " or leave (remove them at once).",
-            "stay, for upgrades and restarts without packet loss. leave, if a stopped agent means that the host is"
-                    + " going away."),
+            "What peers do with this host's routes when the agent gets SIGTERM: stay (keep them; hold can limit the time),"
+                    + " leave (remove them at once), or leave-on-poweroff (leave only if systemd powers the host off).",
+            "stay, for upgrades and restarts without packet loss. leave-on-poweroff, if you scale in by powering off;"
+                    + " a crash still raises an alert. leave, if a stopped agent means that the host is going away."),
     IP_FORWARD(
             Form.one("BOOLEAN", "", "true"),
             "Whether to turn on IP forwarding for the mesh's packets. The host does not route between its"

@@ -102,7 +102,12 @@ final class Farewell {
         Ipv4 nodeIp = NodeIp.of(config).orElseThrow(() -> ExitException.unavailable("this host has no route to them"));
         // A clone must not announce the leave of its original.
         List<String> machine = facts.get(FactsFile.Fact.MACHINE);
-        if (!machine.isEmpty() && !machine.equals(FactsFile.machine(FactsFile.MACHINE_ID, nodeIp))) {
+        List<Ipv4> lastNodeIp = facts.get(FactsFile.Fact.NODE_IP, Ipv4::parse);
+        if (machine.isEmpty() && lastNodeIp.isEmpty()) {
+            throw ExitException.unavailable("its state does not show whether it is a copy of another host");
+        } else if (machine.isEmpty()
+                ? !lastNodeIp.contains(nodeIp)
+                : !machine.equals(FactsFile.machine(FactsFile.MACHINE_ID, nodeIp))) {
             throw ExitException.unavailable("the agent last ran on another machine, or not at " + nodeIp);
         }
         NodeKeyPair key = NodeKeyFile.read(state, config.nodeName())

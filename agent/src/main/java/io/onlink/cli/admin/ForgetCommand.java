@@ -5,8 +5,10 @@ import io.onlink.base.error.ExitException;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Option;
 import io.onlink.command.call.Options;
+import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.KeyJob;
 import io.onlink.core.mesh.NodeName;
+import io.onlink.core.status.Code;
 import io.onlink.feature.rotation.command.SignedJobs;
 import java.util.List;
 
@@ -31,6 +33,9 @@ public final class ForgetCommand {
                 throw new ExitException(1, "nothing was changed; to forget these hosts, confirm or add --yes");
             }
             var unused = jobs.run(KeyJob.forget(listed.id(), jobs.approve(listed)));
+            AgentLookup.exact(call).problems().stream()
+                    .filter(problem -> problem.code() == Code.STALE_SEEDS)
+                    .forEach(problem -> call.out().println("note: " + problem));
         }
         return call.written(0);
     }

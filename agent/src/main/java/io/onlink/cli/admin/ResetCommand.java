@@ -6,6 +6,7 @@ import io.onlink.base.config.ConfigException;
 import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Setting;
 import io.onlink.base.error.ExitException;
+import io.onlink.base.inet.Ipv4;
 import io.onlink.cli.query.ExpectedHost;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.call.Options;
@@ -20,6 +21,7 @@ import io.onlink.command.system.Service;
 import io.onlink.command.system.Undo;
 import io.onlink.core.state.StateFile;
 import io.onlink.core.status.Problem;
+import io.onlink.extension.underlay.NodeIp;
 import io.onlink.feature.access.BootScript;
 import io.onlink.feature.grants.command.AuthorityDirectory;
 import io.onlink.feature.grants.command.token.Tokens;
@@ -139,11 +141,22 @@ public final class ResetCommand {
             call.streams().err().println("onlink: " + host.warning(obstacle));
             confirm(call, "Delete the settings and the key, although the other hosts are not told?");
         }
+        if (host != null && isNamedAsSeed(host.config())) {
+            call.out()
+                    .println("note: the settings name this host's address as a seed; give images and copies of the"
+                            + " settings file another member in its place");
+        }
         // If an agent runs but does not answer, the cleanup says so.
         Optional<Printout> answer = agent.leaveIfRunning();
         if (answer.isPresent() && obstacle.isEmpty()) {
             answer.get().print(call.out());
         }
+    }
+
+    private static boolean isNamedAsSeed(Config config) throws ExitException {
+        List<Ipv4> seeds =
+                config.seeds().stream().flatMap(seed -> seed.address().stream()).toList();
+        return !seeds.isEmpty() && NodeIp.of(config).filter(seeds::contains).isPresent();
     }
 
     /** systemd makes the state directory a link. */

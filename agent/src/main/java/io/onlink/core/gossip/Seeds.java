@@ -128,7 +128,7 @@ final class Seeds {
         return addresses;
     }
 
-    /** Returns the IP addresses to which the seeds that are given as DNS names were last resolved. */
+    /** Returns the IP addresses that the last lookup found for the seeds with DNS names; none if it failed. */
     Set<Ipv4> named() {
         return named;
     }
@@ -170,11 +170,13 @@ final class Seeds {
 
     private void resolve(Runnable changed) {
         Set<Contact> found = new LinkedHashSet<>();
+        List<Ipv4> latest = new ArrayList<>();
         boolean all = true;
         for (Seed seed : seeds) {
             List<Ipv4> current = lookUp(seed);
             if (!current.isEmpty()) {
                 answers.put(seed, current);
+                latest.addAll(seed.address().isEmpty() ? current : List.of());
             }
             List<Ipv4> addresses = answers.getOrDefault(seed, List.of());
             all &= !addresses.isEmpty();
@@ -182,10 +184,7 @@ final class Seeds {
                 found.add(new Contact(address, seed.port(), 0));
             }
         }
-        named = answers.entrySet().stream()
-                .filter(answer -> answer.getKey().address().isEmpty())
-                .flatMap(answer -> answer.getValue().stream())
-                .collect(Collectors.toSet());
+        named = Set.copyOf(latest);
         selfIsSeed = found.removeIf(this::isSelf);
         if (!found.equals(endpoints) || all != allResolved) {
             endpoints = Set.copyOf(found);

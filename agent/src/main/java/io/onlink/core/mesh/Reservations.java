@@ -10,7 +10,8 @@ import java.util.Optional;
  *
  * @param wanted the subnet that this node chooses if no other node objects
  * @param wantedIpv6 the IPv6 subnet that this node takes together with a wanted IPv4 subnet
- * @param held the subnets that this node reports to newcomers as having an owner, at most {@value #MAX_HELD}
+ * @param held the subnets that this node reports to newcomers as having an owner, at most {@value #MAX_HELD}. A
+ *     newcomer also names the reservation that it {@link #overrides}
  */
 public record Reservations(Optional<Prefix> wanted, Optional<Prefix> wantedIpv6, List<Held> held) {
     /** One advertisement tells newcomers of at most this many taken subnets. Other nodes may name further ones. */
@@ -43,6 +44,11 @@ public record Reservations(Optional<Prefix> wanted, Optional<Prefix> wantedIpv6,
     /** Creates reservations without {@code wantedIpv6}: the node wants at most the one subnet {@code wanted}. */
     public Reservations(Optional<Prefix> wanted, List<Held> held) {
         this(wanted, Optional.empty(), held);
+    }
+
+    /** Returns whether the node is a newcomer that knowingly wants a reserved subnet, because it finds no free one. */
+    public boolean overrides() {
+        return held.stream().anyMatch(one -> one.age > 0 && wants(one.subnet));
     }
 
     /** Returns whether the node is a newcomer whose wanted IPv4 or IPv6 subnet overlaps {@code subnet}. */

@@ -33,6 +33,8 @@ public final class FactsFile {
     public enum Fact {
         /** A hash of machine id and node IP at the last start. It shows whether the state is from another host. */
         MACHINE,
+        /** The node IP at the last start. It shows a copy of the state also on a host without a machine id. */
+        NODE_IP,
         /** The network interfaces that have had the node IP. Behind shared NAT, a start seeks it on them first. */
         CARD,
         /** Two values: a node IP, and the public address that was found for this host while it had that IP. */
@@ -46,6 +48,8 @@ public final class FactsFile {
         LEFT,
         /** The fingerprint of the key from {@code onlink init}. It tells the first start that the mesh is new. */
         NEW_KEY,
+        /** The fingerprints of retired mesh keys that other members have named. They only serve reports. */
+        RETIRED_KEYS,
         /** Why the agent's last run reached no member, as a text that commands show while the agent is stopped. */
         ALONE,
         /**

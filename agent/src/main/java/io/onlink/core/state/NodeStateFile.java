@@ -123,6 +123,14 @@ public final class NodeStateFile {
         });
     }
 
+    /** Stores these subnets only as a preference, so that the next claim loses against any host that has taken them. */
+    public void loseSeniority(List<Prefix> subnets) {
+        state.now(() -> {
+            write(StateFile.SENIORITY, 0 + " " + text(Family.IPV4.among(subnets)));
+            keepIpv6(0, Family.IPV6.among(subnets));
+        });
+    }
+
     /** Erases the stored claim, so that other nodes may take its subnets. The next claim has no seniority. */
     public void surrender() {
 

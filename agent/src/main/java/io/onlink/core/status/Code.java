@@ -98,7 +98,7 @@ public enum Code {
     DENIED(Doctor.PASSES, "", "no access rule allows a connection of the last ten minutes"),
     PEER_SILENT(Doctor.PASSES, "", "a member's agent does not answer"),
     HOSTS_GONE(Doctor.PASSES, "", "lasting hosts have lost their routes without leaving the mesh"),
-    STALE_SEEDS(Doctor.PASSES, "", "no seed in the settings is a member"),
+    STALE_SEEDS(Doctor.PASSES, "", "no seed in the settings is a live member"),
     RETIRED_KEY(Doctor.PASSES, "", "another address uses a retired mesh key"),
     UNCONFIRMED(Doctor.PASSES, "", "a host that joined just after a rotation has not shown the new key yet"),
     OLD_AGENT(Doctor.PASSES, "", "a member runs an agent that is older than 0.8.0"),

@@ -84,7 +84,11 @@ public final class Requests implements AutoCloseable {
         /** The boot ids of the runs that have left in the last hour, 8 bytes each. */
         LEFT(5),
         /** The peers whose agents are silent, a line each. */
-        SILENT(6);
+        SILENT(6),
+        /** The reserved subnets, a line each, as in the state file {@code reserved}. */
+        RESERVED(7),
+        /** The fingerprints of the retired mesh keys, a line each. */
+        RETIRED(8);
 
         final int code;
 

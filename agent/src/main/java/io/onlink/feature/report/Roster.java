@@ -8,6 +8,7 @@ import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.member.DeadHost;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.KnownNode;
+import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.core.status.MemberStatus;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.extension.Subsystem;
@@ -196,6 +197,10 @@ public final class Roster implements Subsystem {
     }
 
     /** Returns this host's name. */
+    public ReservedSubnets reserved() {
+        return register.reserved();
+    }
+
     public NodeName name() {
         return self.name();
     }

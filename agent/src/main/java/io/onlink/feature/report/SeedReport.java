@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * That tells a member that keeps this host out from one that is gone.
  */
 public final class SeedReport implements Subsystem {
+    /** The handshake of gossip is bound to the addresses of both ends. */
+    static final String NODE_IPS_ONLY = "A seed must be a member's node IP, not a load balancer or a virtual address";
+
     /** A seed that runs answers within a second. */
     private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
@@ -231,7 +234,8 @@ public final class SeedReport implements Subsystem {
                     "no answer from " + open.ip() + ":" + open.port() + ", although its TCP port is open",
                     steps,
                     ". If they are equal, 'onlink doctor' there checks that agent, and its firewall for UDP" + nat
-                            + ". " + Problem.COPY_KEY + ". If the keys differ otherwise, " + invite));
+                            + ". " + Problem.COPY_KEY + ". If the keys differ otherwise, " + invite + ". "
+                            + NODE_IPS_ONLY));
         } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
             return Optional.empty();
         }
@@ -240,7 +244,7 @@ public final class SeedReport implements Subsystem {
         return Optional.of(new Finding(
                 "no answer from " + names(seeds) + " for " + seconds + " s, so this host has not joined the mesh",
                 steps,
-                nat + (config.kubernetes() ? "" : ". If the seeds are gone, " + invite)));
+                nat + (config.kubernetes() ? "" : ". If the seeds are gone, " + invite + ". " + NODE_IPS_ONLY)));
     }
 
     /** The first few, with their ports. */

@@ -7,6 +7,7 @@ import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Worker;
 import io.onlink.core.gossip.transport.GossipKeys;
 import io.onlink.core.gossip.transport.RetiredKeyUsers;
+import io.onlink.core.mesh.member.Exclusions;
 import io.onlink.core.mesh.member.KeyProofs;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.state.StateFile;
@@ -59,6 +60,8 @@ public final class KeyReloader implements Subsystem, KeyStore {
 
     private @Nullable GossipKeys gossip;
     private volatile RetiredKeyUsers retired = new RetiredKeyUsers();
+    private final RetiredKeys retiredKeys = new RetiredKeys(fingerprints -> retired.retired(fingerprints));
+    private volatile Exclusions exclusions = Exclusions.none();
 
     /** The state directory, and the keys that it had at the start. */
     public record Directory(StateDirectory state, StoredKeys keys) {}
@@ -185,7 +188,7 @@ public final class KeyReloader implements Subsystem, KeyStore {
         others.forEach(other -> other.keysChanged(keys));
         if (gossip != null) {
             gossip.keyring(keys);
-            retired.retired(stored.retired(fileKeys));
+            retiredKeys.update(stored.retired(fileKeys), keys.fingerprints());
             // Gossip changes its keys on its own thread. A message that it accepted before that must not count as a
             // proof.
             gossip.execute(() -> checkForDeletion(keys));
@@ -230,6 +233,12 @@ public final class KeyReloader implements Subsystem, KeyStore {
         to.set(Metric.GOSSIP_SEALED, keys.secret() ? 1 : 0);
         to.set(Metric.GOSSIP_KEY_FILE_BAD, problems.current().size());
         to.set(Metric.GOSSIP_KEY_READ, readMillis / 1e3);
+        for (Ipv4 address : retired.current(System.nanoTime()).keySet()) {
+            if (exclusions.removals().stream()
+                    .noneMatch(one -> one.node().nodeIp().equals(address))) {
+                to.set(Metric.GOSSIP_RETIRED_KEY, 1, address.toString());
+            }
+        }
         List<String> fingerprints = keys.fingerprints();
         for (int i = 0; i < fingerprints.size(); i++) {
             to.set(Metric.GOSSIP_KEY_INFO, 1, Integer.toString(i), fingerprints.get(i));
@@ -254,8 +263,18 @@ public final class KeyReloader implements Subsystem, KeyStore {
                 .forEach((address, key) -> to.problem(Code.RETIRED_KEY
                         .note(address + " uses the retired mesh key " + key)
                         .advise("only if that is a host of yours, and not a stolen one, run "
-                                + Problem.inviteAny(hasGrants))));
+                                + Problem.inviteAny(hasGrants)
+                                + (hasGrants ? "" : ". If it has booted from an image, rebuild the image"))));
         problems.current().forEach(to::problem);
+    }
+
+    public RetiredKeys retiredKeys() {
+        return retiredKeys;
+    }
+
+    /** Sets the hosts that were removed on purpose. Their use of a retired key raises no alert. */
+    public void exempt(Exclusions removed) {
+        exclusions = removed;
     }
 
     /** Whether this address has lately sent packets with a retired key. Any thread. */

@@ -9,7 +9,6 @@ import io.onlink.core.mesh.Reservations.Held;
 import io.onlink.core.mesh.member.HostRegister;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -47,7 +46,6 @@ public final class HeldSubnets {
     public List<Held> toTell(Supplier<Stream<Advertisement>> alive, Supplier<Stream<Peer>> silent, List<Held> told) {
         List<Held> held = new ArrayList<>();
         List<Held> onlyReserved = new ArrayList<>();
-        List<Held> ahead = new ArrayList<>();
         for (Advertisement node : alive.get()
                 .filter(one -> one.reservations().wanted().isPresent())
                 .toList()) {
@@ -61,18 +59,10 @@ public final class HeldSubnets {
                     .forEach(peer -> peer.subnets().stream()
                             .filter(node.reservations()::wants)
                             .forEach(subnet -> held.add(new Held(peer.name(), subnet))));
-            if (onlyReserved.addAll(inTheWay(node, expected))) {
-                // A host that is refused a subnet tries higher addresses next. So this agent also tells that host which
-                // higher subnets are reserved, and for whom.
-                expected.stream()
-                        .filter(one -> one.subnet().compareTo(wanted) > 0)
-                        .sorted(Comparator.comparing(Held::subnet))
-                        .limit(Reservations.MAX_HELD - 1)
-                        .forEach(ahead::add);
-            }
+            onlyReserved.addAll(inTheWay(node, expected));
         }
         // This agent need not start to report who owns a subnet if another member reports the same already.
-        return Stream.of(held, onlyReserved, ahead)
+        return Stream.of(held, onlyReserved)
                 .flatMap(List::stream)
                 .filter(one -> told.contains(one)
                         || alive.get()
@@ -84,7 +74,8 @@ public final class HeldSubnets {
 
     /**
      * Returns whether this agent objects to the subnet that the host {@code chooser} asks for. It objects if that
-     * subnet is reserved for another host, or if {@code chooser} had a different subnet before.
+     * subnet is reserved for another host although a free one may exist, or if {@code chooser} had a different subnet
+     * before.
      */
     public boolean objectsTo(Advertisement chooser) {
         List<Held> expected = reserved.get().heldFor(chooser);
@@ -106,6 +97,9 @@ public final class HeldSubnets {
     }
 
     private static List<Held> inTheWay(Advertisement chooser, List<Held> expected) {
+        if (chooser.reservations().overrides()) {
+            return List.of();
+        }
         return expected.stream()
                 .filter(one -> !one.owner().equals(chooser.name())
                         && chooser.reservations().wants(one.subnet()))

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * How a node with {@code subnet: auto} gets its subnet.
@@ -130,17 +131,32 @@ public final class SubnetChoice {
         return wanted;
     }
 
-    /** Returns the reservations to advertise: the wanted subnets, and the {@code answers} to other choosing nodes. */
+    /**
+     * Returns the reservations to advertise: the wanted subnets, one reservation that this node overrides, and the
+     * {@code answers} to other choosing nodes.
+     */
     public Reservations advertised(List<Held> answers) {
+        return wanting(Stream.concat(overridden().stream().limit(1), answers.stream())
+                .distinct()
+                .limit(Reservations.MAX_HELD)
+                .toList());
+    }
+
+    private Reservations wanting(List<Held> told) {
         return new Reservations(
                 wanted,
                 wanted.flatMap(subnet -> pool.subnets(subnet).stream().skip(1).findFirst()),
-                answers);
+                told);
+    }
+
+    /** Returns whether this is the first that this node hears of a reservation for another host. */
+    public boolean isNews(Held one) {
+        return one.age() > 0 && !one.owner().equals(name) && !reserved.containsKey(one.subnet());
     }
 
     /** Returns the reservations for other hosts that end if this node takes the wanted subnet. */
     public List<Held> overridden() {
-        Reservations own = advertised(List.of());
+        Reservations own = wanting(List.of());
         return reserved.values().stream()
                 .filter(one -> lastResort && own.wants(one.subnet()))
                 .toList();
@@ -299,7 +315,7 @@ public final class SubnetChoice {
         }
         if (!best.equals(wanted) && (!keep || (former.equals(best) && best.isPresent()))) {
             restart(now);
-            wanted = best;
+            wanted = best.isEmpty() || best.equals(former) ? best : afterRivals(best, used);
         }
         lastResort = isReserved(wanted);
     }
@@ -317,10 +333,44 @@ public final class SubnetChoice {
         reserved.values().stream()
                 .sorted(Comparator.comparingInt(Held::age).thenComparing(Held::subnet))
                 .forEach(one -> avoided.add(one.subnet()));
-        Optional<Prefix> found = pool.find(name, avoided);
-        while (found.isEmpty()) {
-            avoided.remove(avoided.size() - 1);
-            found = pool.find(name, avoided);
+        // The search begins at the low end, because one ignored reservation is usually enough.
+        int tooFew = -1;
+        int enough = reserved.size();
+        while (enough - tooFew > 1) {
+            int ignored = Math.min(2 * tooFew + 2, (tooFew + enough) / 2);
+            if (pool.find(name, avoided.subList(0, avoided.size() - ignored)).isPresent()) {
+                enough = ignored;
+            } else {
+                tooFew = ignored;
+            }
+        }
+        return pool.find(name, avoided.subList(0, avoided.size() - enough));
+    }
+
+    /**
+     * Leaves {@code best} and the next subnets to the choosing hosts with lower names that still need one. Among many
+     * reservations they all find the same subnet, and would otherwise settle one after the other.
+     */
+    private Optional<Prefix> afterRivals(Optional<Prefix> best, Set<Prefix> used) {
+        List<Reservations> ahead = members.stream()
+                .filter(member -> member.subnets().isEmpty() && member.name().compareTo(name) < 0)
+                .map(Advertisement::reservations)
+                .limit(reserved.isEmpty() ? 0 : MAX_RIVALS)
+                .toList();
+        long served = ahead.stream()
+                .filter(one -> one.overrides()
+                        || !isReserved(one.wanted())
+                        || (lastResort && one.wanted().equals(wanted)))
+                .flatMap(one -> one.wanted().stream())
+                .distinct()
+                .count();
+        Set<Prefix> taken = new HashSet<>(used);
+        Optional<Prefix> found = best;
+        for (long left = ahead.size() - served; left > 0; left--) {
+            taken.add(found.orElseThrow());
+            Optional<Prefix> next = find(taken);
+            // This node takes no reserved subnet as long as it sees a free one.
+            found = next.isPresent() && isReserved(next) == isReserved(best) ? next : found;
         }
         return found;
     }

@@ -5,17 +5,23 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.loop.EventQueue;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
+import io.onlink.core.mesh.Reservations;
 import io.onlink.core.mesh.Reservations.Held;
 import io.onlink.core.mesh.member.ReservedSubnets;
 import io.onlink.linux.model.KernelException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,11 +36,20 @@ public final class SubnetSearch {
     /** A problem is logged only after it has lasted this long, because problems in the first seconds are normal. */
     private static final Duration REPORT = Duration.ofSeconds(10);
 
+    /** A busy member may miss a question for its reservations, and an agent of 0.8.0 has no answer. */
+    private static final int MAX_QUESTIONS = 3;
+
     private static final Logger LOG = LoggerFactory.getLogger(SubnetSearch.class);
 
     /** Finds the prefixes that this host uses for something else. */
     public interface LocalUse {
         Collection<Prefix> read() throws KernelException;
+    }
+
+    /** Fetches all reservations of a member, so that this host need not try one reserved subnet after the other. */
+    public interface ReservationSource {
+        /** Calls {@code done} once within two seconds, on any thread. It gets no reservations if the member is silent. */
+        void ask(Advertisement member, Consumer<ReservedSubnets> done);
     }
 
     private record Ack(long boot, Prefix subnet) {}
@@ -49,6 +64,14 @@ public final class SubnetSearch {
     private List<Held> answers = List.of();
     private final SubnetAcks ownAcks = new SubnetAcks();
     private final Queue<Ack> received = new ArrayBlockingQueue<>(2 * SubnetAcks.MAX_PEERS);
+    private ReservationSource source = (member, done) -> done.accept(new ReservedSubnets(List.of()));
+
+    /** This map counts the questions for the reservations of each member, by boot id. */
+    private final Map<Long, Integer> asked = new HashMap<>();
+
+    private final AtomicReference<@Nullable ReservedSubnets> fetched = new AtomicReference<>();
+    private boolean fetching;
+    private Reservations advertised = Reservations.NONE;
     private volatile boolean alone = true;
     private MembershipSnapshot mesh = MembershipSnapshot.NONE;
     private volatile Optional<Prefix> told = Optional.empty();
@@ -111,6 +134,11 @@ public final class SubnetSearch {
         choice.startsNewMesh();
     }
 
+    /** Sets how this host asks for a member's reservations. Call it before {@link #run}. */
+    public void fetchFrom(ReservationSource reservations) {
+        source = reservations;
+    }
+
     /** Queues an acknowledgement for the next step, or returns false if it is malformed. Any thread may call it. */
     public boolean receive(long boot, byte[] payload) {
         Optional<Prefix> subnet = SubnetAckCodec.decode(payload);
@@ -124,7 +152,7 @@ public final class SubnetSearch {
     /** How long the next step may wait for events, in nanoseconds. */
     public long idle() {
         long now = clock.getAsLong();
-        long idle = Math.max(0, Math.min(STEP.toNanos(), choice.untilSettled(now)));
+        long idle = fetching ? STEP.toNanos() : Math.max(0, Math.min(STEP.toNanos(), choice.untilSettled(now)));
         due = now + idle;
         return idle;
     }
@@ -137,8 +165,12 @@ public final class SubnetSearch {
         }
         choice.waitLonger(membership.agreementDelay(), now);
         mesh = batch.gossip() == null ? mesh : batch.gossip();
+        boolean resumes = fetching;
+        if (awaitsReservations()) {
+            return Optional.empty();
+        }
         boolean reads = now - readAt >= 0;
-        if (reads || batch.gossip() != null) {
+        if (reads || resumes || batch.gossip() != null) {
             String trouble = choose(reads, now);
             tellOthers();
             report(trouble, now);
@@ -154,6 +186,28 @@ public final class SubnetSearch {
         // Otherwise the next step reads the kernel and decides, at once.
         readAt = now;
         return reads ? choice.wanted() : Optional.empty();
+    }
+
+    /** Asks a member that names an unknown reservation for all of them. Returns whether its answer is outstanding. */
+    private boolean awaitsReservations() {
+        if (!fetching) {
+            Optional<Advertisement> teller = mesh.alive().stream()
+                    .filter(member -> !member.subnets().isEmpty()
+                            && member.reservations().held().stream().anyMatch(choice::isNews)
+                            && asked.getOrDefault(member.boot(), 0) < MAX_QUESTIONS)
+                    .findFirst();
+            if (teller.isPresent()) {
+                fetching = true;
+                asked.merge(teller.get().boot(), 1, Integer::sum);
+                source.ask(teller.get(), fetched::set);
+            }
+        }
+        ReservedSubnets all = fetched.getAndSet(null);
+        if (all != null) {
+            all.heldFor(self).forEach(choice::learn);
+            fetching = false;
+        }
+        return fetching;
     }
 
     /** Updates the choice, and returns why this node cannot get a subnet, or "" if nothing prevents it. */
@@ -191,13 +245,13 @@ public final class SubnetSearch {
 
     private void tellOthers() {
         Optional<Prefix> wanted = choice.wanted();
-        List<Held> before = answers;
-        answers = held.toTell(choice.members()::stream, Stream::empty, before);
+        answers = held.toTell(choice.members()::stream, Stream::empty, answers);
         Advertisement wanting = self.reserving(choice.advertised(answers));
         if (!wanted.equals(told)) {
             wanted.ifPresent(subnet -> LOG.info("choosing the subnet {}, unless another host has it", subnet));
         }
-        if (!wanted.equals(told) || !answers.equals(before)) {
+        if (!wanting.reservations().equals(advertised)) {
+            advertised = wanting.reservations();
             membership.advertise(wanting);
             told = wanted;
         }

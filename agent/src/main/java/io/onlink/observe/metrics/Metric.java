@@ -46,6 +46,10 @@ public enum Metric {
             "onlink_host_gone",
             "1 for each lasting host that has lost its routes without leaving, up to 64",
             Label.open("node")),
+    SEEDS_ALIVE(
+            Type.GAUGE,
+            "onlink_seeds_alive",
+            "Live members to which the seeds in the settings lead, this host included; no series without seeds"),
     HOST_WITHOUT_SUBNET(
             Type.GAUGE,
             "onlink_host_without_subnet",
@@ -446,6 +450,11 @@ public enum Metric {
             Type.COUNTER,
             "onlink_gossip_unknown_key_total",
             "Packets from a known node that were encrypted with a key this node does not have and has not retired",
+            Label.open("address")),
+    GOSSIP_RETIRED_KEY(
+            Type.GAUGE,
+            "onlink_gossip_retired_key",
+            "1 for each address that has used a retired mesh key in the last 2 minutes, up to 8; not for removed hosts",
             Label.open("address")),
     GOSSIP_SEALED(
             Type.GAUGE, "onlink_gossip_sealed", "1 if gossip is encrypted with secret keys, 0 if insecure is set"),

@@ -83,10 +83,22 @@ class ReservationsTest {
     }
 
     @Test
-    void chooserHearsOfTheFollowingSubnetsAndTheirAges() throws InterruptedException {
-        dies(Claims.one("d 172.16.165.4 10.42.4.0/24"));
+    void chooserThatFindsNoFreeSubnetGetsTheReservedOneAtOnce() throws InterruptedException {
         dies(B);
-        assertThat(alive(C, N)).containsExactly("b 10.42.2.0/24 1", "d 10.42.4.0/24 2");
+        Reservations.Held known = new Reservations.Held(B.name(), B.subnets().get(0), 1);
+        Advertisement informed =
+                overTheWire(N.reserving(new Reservations(N.reservations().wanted(), List.of(known))));
+        assertThat(alive(C, informed)).isEmpty();
+        assertThat(a.acknowledged).containsExactly(informed);
+    }
+
+    @Test
+    void longListKeepsItsOldestReservations() {
+        String oldest = "b 172.16.165.2 10.42.2.0/24\n";
+        ReservedSubnets all = ReservedSubnets.parse(oldest + "d 172.16.165.4 10.42.4.0/24\n");
+        assertThat(ReservedSubnets.parse(all.text(1000)).oldestFirst()).hasSize(2);
+        assertThat(all.text(oldest.length() + 10)).isEqualTo(oldest);
+        assertThat(ReservedSubnets.parse("b 172.16").oldestFirst()).isEmpty();
     }
 
     @ParameterizedTest

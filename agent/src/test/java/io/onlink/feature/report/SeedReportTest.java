@@ -16,9 +16,7 @@ import io.onlink.core.loop.Reports;
 import io.onlink.core.loop.Status;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.Claims;
-import io.onlink.core.mesh.NodeName;
 import io.onlink.core.mesh.claim.PeerView;
-import io.onlink.core.mesh.member.KnownNode;
 import io.onlink.core.state.FactsFile;
 import io.onlink.core.state.StateDirectory;
 import io.onlink.core.status.Problem;
@@ -195,18 +193,13 @@ class SeedReportTest {
         "172.31.7.1, 172.31.7.1, 1",
         "172.31.7.2, 172.31.7.1, 0",
         "172.31.7.3, 172.31.7.1, 0",
-        "172.31.7.9, 172.31.7.1, 0",
+        "172.31.7.9, 172.31.7.1, 1",
         "seed.example, 172.31.7.3, 0",
         "a, 127.0.1.1, 0"
     })
     void seedsWithoutAMemberGetANote(String seed, String resolved, int notes) {
-        KnownNode gone =
-                new KnownNode(new NodeName("c"), Ipv4.parse("172.31.7.9"), Optional.empty(), KnownNode.Granted.NO, 0);
-        StaleSeeds stale = new StaleSeeds(
-                List.of(Seed.parse(seed)),
-                Claims.one("a " + SELF),
-                () -> Set.of(Ipv4.parse(resolved)),
-                () -> List.of(gone));
+        StaleSeeds stale =
+                new StaleSeeds(List.of(Seed.parse(seed)), Claims.one("a " + SELF), () -> Set.of(Ipv4.parse(resolved)));
         List<Advertisement> members = Claims.of("b 172.31.7.3");
         stale.afterPass(Reports.of(
                 pass(true, 1).status(),

@@ -54,6 +54,8 @@ public final class Scrapes {
             to.set(Metric.PROBLEMS, 1, "dns");
             to.set(Metric.HOST_GONE, 1, "c");
             to.set(Metric.HOST_WITHOUT_SUBNET, 1, "d");
+            to.set(Metric.SEEDS_ALIVE, 2);
+            to.set(Metric.GOSSIP_RETIRED_KEY, 1, "10.0.0.4");
             to.set(Metric.POOL_SIZE, 256, "subnets", "10.42.0.0/16");
             to.set(Metric.POOL_FREE, 254, "subnets", "10.42.0.0/16");
             to.set(Metric.ACCESS_DENIALS, 1, "b:tcp/22");

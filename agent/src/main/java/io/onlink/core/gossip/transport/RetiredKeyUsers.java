@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * Lists the addresses that have lately sent gossip with a mesh key that a rotation has retired. Anyone who has seen old
- * gossip can forge such packets. So the list is short, and serves only to inform the user, as in {@code onlink status}.
+ * gossip can forge such packets. So the list is short, and serves only to inform the user, by the status and an alert.
  */
 public final class RetiredKeyUsers {
     static final int MAX_ADDRESSES = 8;

@@ -53,8 +53,7 @@ final class UnknownKeyLog {
     /** Counts and logs a packet with an unknown mesh key from a member's address. Runs on the gossip thread. */
     void member(InetAddress source, int keyId, long now) {
         if (retired.isRetired(keyId)) {
-            // The rotation has already named that host, and anyone can forge packets with a retired key. So they must
-            // not count in the metric, which raises alerts.
+            // A retired key has a metric of its own, which leaves out the hosts that were removed on purpose.
             stranger(source, keyId, now);
             return;
         }

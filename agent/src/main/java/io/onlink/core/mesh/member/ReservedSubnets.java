@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A snapshot of the subnets that the {@link HostRegister} reserves for their last owners: hosts that are gone, or that
@@ -35,6 +36,21 @@ public record ReservedSubnets(List<Reserved> oldestFirst) {
 
     public ReservedSubnets {
         oldestFirst = List.copyOf(oldestFirst);
+    }
+
+    /** Returns a line for each reservation, as many of the oldest ones as fit into this number of bytes. */
+    public String text(int maxBytes) {
+        String all = oldestFirst.stream().map(one -> one + "\n").collect(Collectors.joining());
+        return all.substring(0, all.lastIndexOf('\n', maxBytes - 1) + 1);
+    }
+
+    /** Parses the result of {@link #text}. A malformed text has no reservations. */
+    public static ReservedSubnets parse(String text) {
+        try {
+            return new ReservedSubnets(text.lines().map(Reserved::parse).toList());
+        } catch (IllegalArgumentException e) {
+            return new ReservedSubnets(List.of());
+        }
     }
 
     /**
