@@ -70,11 +70,11 @@ power_off() {
   unset "INIT[$1]"
 }
 
-# shut_down HOST: systemd stops all services while the network still works.
+# shut_down HOST [reboot]: systemd stops all services while the network still works. The host stays off until boot.
 shut_down() {
   save_log "$1"
   # The shutdown may kill this command.
-  enter "$1" 'systemctl --no-block start poweroff.target' || true
+  enter "$1" "systemctl --no-block start ${2:-poweroff}.target" || true
   soon test ! -e "/proc/${INIT[$1]}" || die "host $1 does not shut down"
   remove_host "$1"
   unset "INIT[$1]"
