@@ -1,9 +1,8 @@
 # Settings of the Onlink agent, read from /etc/onlink/onlink.yaml. To check the file: onlink config
 # Fill in the seeds, and give every host this file and the same /etc/onlink/key. Hosts can start in any order.
-# To copy the key from a running mesh, run 'onlink key save' first.
 
-# Two or three hosts that stay, by IPv4 address or DNS name. The seeds themselves get the same list.
-seed: [seed1.example.net, seed2.example.net]
+# A DNS name with the node IPs of two or three hosts, or those addresses. The seeds get the same list.
+seed: [seeds.example.net]
 
 
 # All other settings, with their defaults. 'onlink agent --help --all' says how to choose a value.

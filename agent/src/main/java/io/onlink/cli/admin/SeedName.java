@@ -1,15 +1,16 @@
 package io.onlink.cli.admin;
 
+import io.onlink.base.config.Config;
 import io.onlink.base.config.ConfigException;
-import io.onlink.base.config.ConfigReader;
 import io.onlink.base.config.Seed;
 import io.onlink.base.error.ExitException;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.command.call.Invocation;
 import io.onlink.command.client.AgentClient;
-import io.onlink.command.client.AgentLookup;
+import io.onlink.command.client.Answers;
 import io.onlink.command.client.LiveStatus;
 import io.onlink.extension.underlay.SeedLookup;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,18 +23,20 @@ final class SeedName {
 
     /** Returns the first name that leads to a member. The name of a single host is left out, because it ends with it. */
     static Optional<String> forDiscovery(Invocation call, AgentClient agent) throws ExitException {
-        List<String> hosts = new ArrayList<>();
-        List<Seed> seeds;
+        Config config;
         try {
-            var config = new ConfigReader().readWithAnySubnet(AgentLookup.flags(call), call.environment());
-            hosts.add(config.nodeName());
-            seeds = config.seeds().stream()
-                    .filter(seed -> seed.address().isEmpty())
-                    .toList();
-        } catch (ConfigException e) {
-            // AgentLookup has warned of the mistake, and this host's address works without the settings.
+            Answers.Settings settings = agent.settings().orElse(null);
+            if (settings == null) {
+                return Optional.empty();
+            }
+            config = settings.config(Path.of("/dev/null"));
+        } catch (ConfigException | ExitException e) {
+            // This host's address works without the settings.
             return Optional.empty();
         }
+        List<String> hosts = new ArrayList<>(List.of(config.nodeName()));
+        List<Seed> seeds =
+                config.seeds().stream().filter(seed -> seed.address().isEmpty()).toList();
         if (seeds.isEmpty()) {
             return Optional.empty();
         }

@@ -75,7 +75,7 @@ class SettingErrorsTest {
                     --hold 61m             | hold: '61m' is not between 1s and 1h (flag --hold)
                     --hold 60              | hold: '60' is not a time such as 1500ms, 60s, 5m or 1h (flag --hold)
                     --resync 1d            | resync: '1d' is not a time such as 1500ms, 60s, 5m or 1h (flag --resync)
-                    --on-stop die          | on-stop: 'die' is not stay or leave (flag --on-stop)
+                    --on-stop die          | on-stop: 'die' is not stay or leave or leave-on-poweroff (flag --on-stop)
                     --ip-forward maybe     | ip-forward: 'maybe' is neither true nor false (flag --ip-forward)
                     --run-dir run          | run-dir: 'run' is not an absolute path (flag --run-dir)
                     --state-dir run        | state-dir: 'run' is not an absolute path (flag --state-dir)
