@@ -80,6 +80,9 @@ shut_down() {
   unset "INIT[$1]"
 }
 
+# at_stop HOST LINE: starts a service that needs 3 s to stop, and then runs the line.
+at_stop() { at "$1" "systemd-run -q -u database -p 'ExecStop=/bin/sh -c \"sleep 3; $2\"' sleep infinity"; }
+
 # save_log HOST: appends what the agent has logged since the last call to the host's log.
 # The host's file "ends" gets what systemd has logged about the service.
 # With a cursor file, journalctl fails if the service has not run since the boot.

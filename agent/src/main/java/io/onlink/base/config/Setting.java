@@ -304,8 +304,9 @@ public enum Setting {
                     + " route is worse than none."),
     ON_STOP(
             Form.one("WHAT", "", "stay"),
-            "What peers do with this host's routes when the agent gets SIGTERM: stay (keep them; hold can limit the time),"
-                    + " leave (remove them at once), or leave-on-poweroff (leave only if systemd powers the host off).",
+            "What peers do with this host's routes when the agent gets SIGTERM: stay (keep them; hold can limit"
+                    + " the time), leave (remove them at once), or leave-on-poweroff (leave only if systemd powers the"
+                    + " host off).",
             "stay, for upgrades and restarts without packet loss. leave-on-poweroff, if you scale in by powering off;"
                     + " a crash still raises an alert. leave, if a stopped agent means that the host is going away."),
     IP_FORWARD(

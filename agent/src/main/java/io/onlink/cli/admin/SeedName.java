@@ -21,7 +21,7 @@ import java.util.Set;
 final class SeedName {
     private SeedName() {}
 
-    /** Returns the first name that leads to a member. The name of a single host is left out, because it ends with it. */
+    /** Returns the first name that leads to a member. A single host's name is left out, because it ends with it. */
     static Optional<String> forDiscovery(Invocation call, AgentClient agent) throws ExitException {
         Config config;
         try {

@@ -255,10 +255,10 @@ public final class JoinCommand {
                                 + ", which this host already uses, and a peer's subnet could hide it. Stop using it as a route, an address or a name server,"
                                 + " or start the mesh with another --overlay-cidr. To join anyway, add --force\nNothing was changed.");
             }
-            throw ExitException.config(
-                    "overlay-cidr: this host has a connection with "
-                            + found.used().base() + ", which is in the mesh's " + overlay
-                            + " and would be cut off; start the mesh with another --overlay-cidr, or give --overlay-unreachable false");
+            throw ExitException.config("overlay-cidr: this host has a connection with "
+                    + found.used().base() + ", which is in the mesh's " + overlay
+                    + " and would be cut off; start the mesh with another --overlay-cidr, or give"
+                    + " --overlay-unreachable false");
         }
     }
 

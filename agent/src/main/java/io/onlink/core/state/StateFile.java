@@ -71,7 +71,8 @@ public enum StateFile {
             "after a boot, workloads may need the agent to reach the outside"),
     GENERATION("the number of the last run", "peers may take longer to accept this host after its next restart"),
     SENIORITY(
-            "the age rank of this host's claim, its IPv4 subnets and its name; only `0` after `leave` or `renumber`, and the rank 0 after a leave by power-off",
+            "the age rank of this host's claim, its IPv4 subnets and its name; only `0` after `leave` or `renumber`,"
+                    + " and the rank 0 after a leave by power-off",
             "peers may take longer to accept this host after its next restart"),
     SENIORITY6(
             "the same with its IPv6 subnets; it counts only if `seniority` has the same rank",

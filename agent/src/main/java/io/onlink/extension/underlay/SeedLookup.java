@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Resolves the seeds once, for an agent's start or for a command. Resolves all names in parallel, because each takes long without DNS. */
+/** Resolves the seeds for an agent's start or a command, in parallel, because each name takes long without DNS. */
 public final class SeedLookup {
     /** Names that are resolved at the same time. */
     private static final int AT_ONCE = 16;

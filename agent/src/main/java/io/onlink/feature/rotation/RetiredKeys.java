@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Has the fingerprints of the mesh keys that rotations have retired. A host that has joined since learns them from other
- * members, so that it recognizes a host from an outdated image. They only serve reports. Any thread may use this class.
+ * Has the fingerprints of the mesh keys that rotations have retired. A host that has joined since learns them from
+ * other members, so that it recognizes a host from an outdated image. They only serve reports. It is thread-safe.
  */
 public final class RetiredKeys {
     private static final int MAX_HEARD = 256;

@@ -56,7 +56,7 @@ class StoredKeysTest {
                 .isEqualTo(ring(counting).keys());
     }
 
-    /** The agent keeps the copy of the key file from its start, while systemd saves each step's keys, or misses some. */
+    /** The agent keeps the copy of the key file from its start, while systemd saves the keys of some steps. */
     @Test
     void everySavedKeyFileGivesTheKeysOfTheLatestStep() {
         StoredKeys stored = StoredKeys.NONE;
