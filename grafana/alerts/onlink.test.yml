@@ -1268,6 +1268,7 @@ tests:
   - name: OnlinkKeyLeftBehind fires for a host that keeps trying with a retired key, and not for a short attempt
     interval: 30s
     input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x60' }
       - { series: 'onlink_gossip_retired_key{job="onlink", instance="a", address="192.0.2.8"}', values: '1x6 stale' }
       - { series: 'onlink_gossip_retired_key{job="onlink", instance="a", address="192.0.2.9"}', values: '1x60' }
       - { series: 'onlink_gossip_retired_key{job="onlink", instance="b", address="192.0.2.9"}', values: '1x60' }
