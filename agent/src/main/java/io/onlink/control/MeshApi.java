@@ -34,6 +34,7 @@ import io.onlink.observe.metrics.Metric;
 import io.onlink.observe.metrics.Readings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,9 @@ public final class MeshApi implements Subsystem {
     private final Supplier<Map<String, String>> settings;
     private final Supplier<Set<String>> defaults;
     private final RetiredKeys retired;
-    private volatile boolean askedForRetired;
+    private final long startedAt = System.nanoTime();
+    private long retiredDueAfter = TimeUnit.SECONDS.toNanos(10);
+    private volatile boolean knowsRetired;
     private final Refusals refusals;
     private long refusalsAskedAt = System.nanoTime() - REFUSALS_PAUSE;
     private final Requests requests;
@@ -167,7 +170,7 @@ public final class MeshApi implements Subsystem {
     @Override
     public void afterPass(PassReport report) {
         askWhoHasLeft(report);
-        askForRetiredKeys(report);
+        askForRetiredKeys(report, System.nanoTime());
         askWhoIsSilent(silent.afterPass(report, System.nanoTime()));
         askWhoRefuses(report, System.nanoTime());
     }
@@ -244,19 +247,29 @@ public final class MeshApi implements Subsystem {
         }
     }
 
-    /** Asks which keys were retired before this host joined. A later pass asks again if no member has answered. */
-    private void askForRetiredKeys(PassReport report) {
-        if (askedForRetired || report.members().alive() == 0) {
+    /**
+     * Asks the oldest members which keys were retired before this host joined. The question waits for the end of the
+     * start, and ever longer while nobody answers, because all hosts ask the same members.
+     */
+    private void askForRetiredKeys(PassReport report, long now) {
+        if (knowsRetired
+                || now - startedAt < retiredDueAfter
+                || report.members().alive() == 0) {
             return;
         }
-        requests.ask(witnesses(), new Question(Page.RETIRED, 0)).ifPresent(answers -> {
-            askedForRetired = true;
-            FatalErrors.onResult(answers, byBoot -> {
-                retired.hear(byBoot.values().stream()
-                        .flatMap(answer -> new String(answer.body(), StandardCharsets.UTF_8).lines()));
-                askedForRetired = byBoot.values().stream().anyMatch(answer -> answer.outcome() != Outcome.BUSY);
-            });
-        });
+        retiredDueAfter = 2 * (now - startedAt);
+        List<Long> oldest = report.news().alive().stream()
+                .filter(advert -> advert.seniority() > 0)
+                .sorted(Comparator.comparingLong(Advertisement::seniority))
+                .limit(WITNESSES)
+                .map(Advertisement::boot)
+                .toList();
+        requests.ask(oldest, new Question(Page.RETIRED, 0))
+                .ifPresent(answers -> FatalErrors.onResult(answers, byBoot -> {
+                    retired.hear(byBoot.values().stream()
+                            .flatMap(answer -> new String(answer.body(), StandardCharsets.UTF_8).lines()));
+                    knowsRetired = byBoot.values().stream().anyMatch(answer -> answer.outcome() != Outcome.BUSY);
+                }));
     }
 
     private List<Long> witnesses() {
