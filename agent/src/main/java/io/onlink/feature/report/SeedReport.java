@@ -234,7 +234,8 @@ public final class SeedReport implements Subsystem {
                     "no answer from " + open.ip() + ":" + open.port() + ", although its TCP port is open",
                     steps,
                     ". If they are equal, 'onlink doctor' there checks that agent, and its firewall for UDP" + nat
-                            + ". " + Problem.COPY_KEY + ". If the keys differ otherwise, " + invite + ". "
+                            + ". " + Problem.COPY_KEY + ". If the keys differ otherwise, " + invite
+                            + ". An image with the old key needs a rebuild. "
                             + NODE_IPS_ONLY));
         } else if (answered || membership == null || membership.hasJoined() || seeds.isEmpty()) {
             return Optional.empty();
