@@ -8,6 +8,7 @@ import io.onlink.core.route.plan.Trial;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.extension.Subsystem;
+import io.onlink.linux.model.Outer;
 import java.util.function.BooleanSupplier;
 
 /** Waits for the module fou, which was missing at the start. The kernel does not load it on demand. */
@@ -41,7 +42,8 @@ public final class UdpModule implements Subsystem {
         } else if (needed) {
             to.problem(Code.NO_UDP
                     .note("this host cannot try IPIP in UDP, because the module fou is not loaded")
-                    .run("to load it", "modprobe fou"));
+                    .advise("load it, if this kernel has it. Otherwise only WireGuard can pass, on UDP port "
+                            + Outer.WIREGUARD.port()));
         }
     }
 }

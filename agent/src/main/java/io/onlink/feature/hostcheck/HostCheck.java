@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /** Finds the problems in a host's settings. */
 final class HostCheck {
@@ -38,26 +39,37 @@ final class HostCheck {
         return problems;
     }
 
-    /** The command covers all peers with the same way, and never moves the tunnel to another card. */
+    /** The command covers all peers with the same way, and never moves the tunnel to another NIC. */
     private static Problem wrongSource(Ipv4 peer, HostFacts.WrongSource wrong, HostFacts facts) {
         Problem problem = Code.SOURCE.error("packets from " + facts.tunnel() + " to the peer " + peer
                 + " have the source " + wrong.source() + ", not the node IP: the peer's packet guard drops them");
         String restart = otherNodeIp(facts, wrong.source());
-        if (wrong.way().isEmpty()) {
+        if (wrong.otherNic()) {
             return problem.advise(restart + "add a route to " + peer + " through " + facts.underlay()
                     + ", which has the node IP, with 'src " + facts.nodeIp() + "'");
+        }
+        if (wrong.way().isEmpty()) {
+            return problem.advise(restart + "give the route that 'ip route get fibmatch " + peer + "' shows the src "
+                    + facts.nodeIp() + ", in the file or routing daemon that it comes from");
         }
         List<String> peers = new TreeMap<>(facts.sources())
                 .entrySet().stream()
                         .filter(one -> one.getValue().way().equals(wrong.way()))
                         .map(one -> one.getKey().toString())
                         .toList();
-        String route = " " + wrong.way() + " src " + facts.nodeIp();
         return problem.run(
                 restart + "set the node IP as src of the route to " + peer + "; until the next boot",
-                peers.size() == 1
-                        ? "ip route replace " + peer + route
-                        : "for peer in " + String.join(" ", peers) + "; do ip route replace $peer" + route + "; done");
+                forEach(
+                        "peer",
+                        peers,
+                        one -> "ip route replace " + one + " " + wrong.way() + " src " + facts.nodeIp()));
+    }
+
+    private static String forEach(String variable, List<String> values, UnaryOperator<String> command) {
+        return values.size() == 1
+                ? command.apply(values.get(0))
+                : "for " + variable + " in " + String.join(" ", values) + "; do " + command.apply("$" + variable)
+                        + "; done";
     }
 
     /** Never the setting node-ip: the address may come from DHCP, and the agent would not start without it. */
@@ -74,7 +86,7 @@ final class HostCheck {
 
     private static Problem shadowed(Prefix subnet, Shadows.Shadow shadow, HostFacts facts) {
         String link = shadow.exit().link();
-        String right = shadow.own() ? facts.bridge() : subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh";
+        String right = shadow.own() ? facts.workloads() : subnet.family() == Family.IPV4 ? facts.tunnel() : "the mesh";
         Problem problem = (shadow.fromNodeIp() ? Code.SHADOWED_NODE_IP : Code.SHADOWED)
                 .error("packets " + (shadow.fromNodeIp() ? "from the node IP " : "") + "to "
                         + (shadow.own() ? "this host's" : "the peer's") + " subnet "
@@ -84,17 +96,25 @@ final class HostCheck {
         if (!shadow.exit().byRule()) {
             return problem.advise("see 'ip rule' and 'ip route get " + subnet.base() + "'");
         }
-        Prefix mesh = facts.overlay().stream()
-                .filter(prefix -> prefix.contains(subnet))
-                .findFirst()
-                .orElse(subnet);
+        List<String> mesh = subnet.family().among(List.copyOf(facts.shadowed().keySet())).stream()
+                .map(one -> facts.overlay().stream()
+                        .filter(prefix -> prefix.contains(one))
+                        .findFirst()
+                        .orElse(one))
+                .sorted()
+                .distinct()
+                .map(Prefix::toString)
+                .toList();
+        String ip = subnet.family() == Family.IPV4 ? "ip" : "ip -6";
         // Without workloads, only a program that binds itself to the node IP is affected.
         return (shadow.fromNodeIp() && !shadow.own() ? problem.asNote() : problem)
                 .run(
-                        "'ip rule' shows the rule; exclude " + mesh
+                        "'ip rule' shows the rule; exclude " + Problem.some(mesh)
                                 + " where that rule is configured, or until the next boot, run",
-                        (subnet.family() == Family.IPV4 ? "ip" : "ip -6") + " rule add to " + mesh
-                                + " lookup main suppress_prefixlength 0");
+                        forEach(
+                                "to",
+                                mesh,
+                                one -> ip + " rule add to " + one + " lookup main suppress_prefixlength 0"));
     }
 
     private static Problem notForwarding(String path) {

@@ -20,7 +20,7 @@ import java.util.Set;
  *     unless the underlay has a strict {@code rp_filter}
  * @param sources endpoints to which outer packets have another source than the node IP, with what they have
  * @param shadowed subnets whose packets go elsewhere, although their route exists
- * @param overlay the setting {@code overlay-cidr}
+ * @param overlay the setting {@code overlay-cidr}; empty if it has its default, which other networks share
  * @param firewall rules that drop packets of the mesh
  * @param avoided rules that would drop them on a carrier that ranks above the tunnel
  * @param inUse the outer packets that traffic depends on now
@@ -52,9 +52,10 @@ record HostFacts(
      * Outer packets to a peer have this source in place of the node IP.
      *
      * @param way the words of {@code ip route} for the way of packets from the node IP, such as
-     *     {@code via 192.0.2.1 dev eth0}; empty if that way leads through another card
+     *     {@code via 192.0.2.1 dev eth0}; empty if a host route in the main table cannot stand in for that way
+     * @param otherNic whether that way leads through another NIC than the one with the node IP
      */
-    record WrongSource(Ipv4 source, String way) {}
+    record WrongSource(Ipv4 source, String way, boolean otherNic) {}
 
     /** Whether another route or rule takes the packets between workloads. */
     boolean shadowsWorkloads() {

@@ -20,6 +20,7 @@ import io.onlink.feature.hostcheck.firewall.MeshTraffic;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic.Device;
 import io.onlink.feature.hostcheck.firewall.MeshTraffic.Remote;
 import io.onlink.feature.path.probe.Forwarding;
+import io.onlink.feature.path.probe.Probes;
 import io.onlink.feature.workload.Network;
 import io.onlink.linux.model.Dump;
 import io.onlink.linux.model.KernelException;
@@ -68,10 +69,11 @@ public final class HostWatch {
 
     private @Nullable Firewall firewall;
 
-    /** The last check has found rules that drop these outer packets. */
-    private final Set<Outer> named = new HashSet<>();
+    /** Each base chain in which the last check has found a drop, with the protocol and port of the packets. */
+    private final Set<List<?>> named = new HashSet<>();
 
     private @Nullable HostFacts last;
+    private String workloads = "";
     private int nextGroup;
     private Forwarding forwarding = Forwarding.UNCHECKED;
 
@@ -86,7 +88,7 @@ public final class HostWatch {
         this.resolver = Optional.of(Network.RESOLVER).filter(any -> config.dns());
         this.dhcp = config.dhcp();
         this.config = config;
-        this.overlay = config.overlay();
+        this.overlay = config.hasChosenOverlay() ? config.overlay() : List.of();
         this.detectsNodeIp = config.nodeIp().isEmpty();
         this.hidden = new HiddenRoutes(kernel, config, settings.subnets());
     }
@@ -100,6 +102,7 @@ public final class HostWatch {
     public List<Problem> check(Dump dump, List<Hop> hops, ProbeResults paths, boolean all) throws KernelException {
         Firewall rules = firewall == null ? Firewall.read() : firewall.refreshed();
         firewall = rules;
+        workloads = workloads(dump);
         int groups = Math.max(1, (hops.size() + GROUP - 1) / GROUP);
         int turn = nextGroup % groups;
         nextGroup = turn + 1;
@@ -114,9 +117,7 @@ public final class HostWatch {
             if (all || group == turn || troubled.contains(group)) {
                 List<Hop> some = hops.subList(group * GROUP, Math.min(hops.size(), (group + 1) * GROUP));
                 HostFacts facts = facts(dump, some, paths, rules, avoided);
-                facts.firewall().stream()
-                        .filter(rule -> rule.way() == BlockingRule.Way.FROM_PEER)
-                        .forEach(rule -> named.add(rule.outer()));
+                facts.firewall().forEach(rule -> named.add(List.of(rule.base(), rule.outer())));
                 last = facts;
                 cutOff |= facts.cutsOffWorkloads();
                 shadowed |= facts.shadowsWorkloads();
@@ -144,32 +145,40 @@ public final class HostWatch {
     public List<Problem> closedPorts(Dump dump, List<MeshTraffic.Port> ports) throws KernelException {
         Device underlay =
                 device(LinkPlan.underlay(dump, settings).map(Link::name).orElse(""));
-        Remote peers = new Remote(ANY, ANY, device(settings.tunnel()), List.of(), List.of());
+        // The tunnel may not exist yet, but its name is known.
+        Device tunnel =
+                new Device(settings.tunnel(), kernel.index(settings.tunnel()).orElse(0));
+        Remote peers = new Remote(ANY, ANY, tunnel, List.of(), List.of());
         MeshTraffic traffic = new MeshTraffic(
                 underlay, Device.UNKNOWN, settings.nodeIp(), gossipPort, settings.firstSubnets(), List.of(peers));
         List<BlockingRule> closed = Objects.requireNonNull(firewall).closing(traffic, ports).stream()
-                .filter(rule -> !named.contains(rule.outer()))
+                .filter(rule -> !named.contains(List.of(rule.base(), rule.outer())))
                 .toList();
         return FirewallAdvice.closedPorts(closed, ports, Objects.requireNonNull(last));
     }
 
-    /** Returns the words of {@code ip route} for this way; empty if it does not take the card of the node IP. */
-    private String way(Optional<LinuxKernel.Exit> exit, Dump dump) {
+    private HostFacts.WrongSource wrongSource(Ipv4 peer, Ipv4 source, Optional<LinuxKernel.Exit> exit, Dump dump)
+            throws KernelException {
         Link own = LinkPlan.underlay(dump, settings).orElse(null);
         Link out = exit.flatMap(found -> dump.link(found.link())).orElse(null);
-        if (own == null || out == null) {
-            return "";
+        if (own == null || out == null || (!own.equals(out) && !belongsToAllNics(own))) {
+            return new HostFacts.WrongSource(source, "", true);
         }
-        // A node IP on the loopback or on a dummy link belongs to all cards.
-        if (!own.equals(out) && !own.name().equals("lo") && !own.kind().equals("dummy")) {
-            return "";
+        if (!kernel.hostRouteCanReplace(peer, settings.nodeIp())) {
+            return new HostFacts.WrongSource(source, "", false);
         }
         String link = "dev " + Problem.word(out.name());
-        Ipv4 gateway = exit.orElseThrow().gateway().orElse(null);
-        if (gateway == null) {
-            return link;
-        }
-        return "via " + gateway + " " + link + (out.networks().anyMatch(one -> one.contains(gateway)) ? "" : " onlink");
+        String way = exit.orElseThrow()
+                .gateway()
+                .map(gateway -> "via " + gateway + " " + link
+                        + (out.networks().anyMatch(one -> one.contains(gateway)) ? "" : " onlink"))
+                .orElse(link);
+        return new HostFacts.WrongSource(source, way, false);
+    }
+
+    /** No packet of a peer arrives on such a link, so its addresses are reached through any NIC. */
+    private static boolean belongsToAllNics(Link link) {
+        return link.name().equals("lo") || link.kind().equals("dummy");
     }
 
     /** As of the last {@link #check}. */
@@ -209,7 +218,7 @@ public final class HostWatch {
                 ANY, hop.peer().subnets().get(0), device(way.via().linkOr(settings.tunnel())), List.of(), List.of());
         MeshTraffic traffic = new MeshTraffic(
                 Device.UNKNOWN,
-                device(workloads()),
+                device(workloads),
                 settings.nodeIp(),
                 gossipPort,
                 settings.firstSubnets(),
@@ -223,10 +232,14 @@ public final class HostWatch {
             throws KernelException {
         String underlay = LinkPlan.underlay(dump, settings).map(Link::name).orElse("");
         // The higher of both values counts, so loose (2) beats strict.
-        boolean strict = STRICT
-                == Math.max(
-                        ProcFiles.read("conf/all/rp_filter").orElse(0),
-                        ProcFiles.read("conf/" + underlay + "/rp_filter").orElse(0));
+        boolean strict = LinkPlan.underlay(dump, settings)
+                        .filter(link -> !belongsToAllNics(link))
+                        .isPresent()
+                && STRICT
+                        == Math.max(
+                                ProcFiles.read("conf/all/rp_filter").orElse(0),
+                                ProcFiles.read("conf/" + underlay + "/rp_filter")
+                                        .orElse(0));
         // If the tunnel has no local address, as tunl0, the route to the peer determines the source of outer packets.
         boolean anySource =
                 dump.link(settings.tunnel()).map(Link::local).orElse(Ipv4.ANY).equals(Ipv4.ANY);
@@ -246,13 +259,14 @@ public final class HostWatch {
                     ? underlay
                     : exit.map(LinuxKernel.Exit::link).orElse("");
             links.add(link);
-            if (strict && !underlay.isEmpty() && !link.isEmpty() && !link.equals(underlay)) {
+            if (strict && !link.isEmpty() && !link.equals(underlay)) {
                 detours.put(peer, link);
             }
             if (anySource && needsNodeIp(hop) && takesSourceOfRoute(hop)) {
-                kernel.sourceFor(peer)
-                        .filter(source -> !source.equals(settings.nodeIp()))
-                        .ifPresent(source -> sources.put(peer, new HostFacts.WrongSource(source, way(exit, dump))));
+                Ipv4 source = kernel.sourceFor(peer).orElse(settings.nodeIp());
+                if (!source.equals(settings.nodeIp())) {
+                    sources.put(peer, wrongSource(peer, source, exit, dump));
+                }
             }
             inUse.addAll(hop.way().outers());
             fallback(hop, paths).forEach(inUse::add);
@@ -270,7 +284,6 @@ public final class HostWatch {
         }
         // The node IP may be on lo, and peers may be behind different links.
         Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
-        String workloads = workloads();
         MeshTraffic traffic = new MeshTraffic(
                 outer,
                 device(workloads),
@@ -289,7 +302,7 @@ public final class HostWatch {
                 notForwarding(),
                 detours,
                 sources,
-                new Shadows(kernel, settings).find(dump, hops),
+                new Shadows(kernel, settings, workloads).find(dump, hops),
                 overlay,
                 rules.blocking(traffic).stream().filter(this::counts).toList(),
                 avoided,
@@ -338,15 +351,16 @@ public final class HostWatch {
                         wanted(hop).stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
                 .distinct()
                 .toList();
-        boolean heard = paths.inUse(hop.peer().name(), hop.family()).passes();
+        Trial probes = paths.inUse(hop.peer().name(), hop.family());
         return new Remote(
                 hop.peer().nat().there().isPresent() ? ANY : Prefix.of(hop.way().endpoint(), 32),
                 hop.peer().subnets().get(0),
                 link,
                 outers,
                 hop.way().outers().stream()
-                        .filter(outer -> heard && (hop.encrypted() || !outer.equals(Outer.ESP)))
-                        .toList());
+                        .filter(outer -> probes.passes() && (hop.encrypted() || !outer.equals(Outer.ESP)))
+                        .toList(),
+                probes == Trial.FAILS ? List.of(new MeshTraffic.Port(Probes.PORT, false, true)) : List.of());
     }
 
     /** A path that fails depends on the fallbacks that both hosts offer. Those inside ESP do not help. */
@@ -376,13 +390,17 @@ public final class HostWatch {
     }
 
     /** The link with this node's subnet: the configured bridge, or one that another program manages. */
-    private String workloads() throws KernelException {
-        if (!settings.bridge().isEmpty()) {
-            return settings.bridge();
-        }
-        return settings.subnet().last() instanceof Ipv4 last
-                ? kernel.connectedLink(new Ipv4(last.bits() - 1)).orElse("")
-                : "";
+    private String workloads(Dump dump) {
+        return !settings.bridge().isEmpty()
+                ? settings.bridge()
+                : dump.links().stream()
+                        .filter(link -> link.tunnel().equals(Link.Tunnel.NONE)
+                                && !link.name().equals(settings.tunnel()))
+                        .filter(link ->
+                                link.networks().anyMatch(network -> network.isWithin(Set.copyOf(settings.subnets()))))
+                        .map(Link::name)
+                        .findFirst()
+                        .orElse("");
     }
 
     private Device device(String link) throws KernelException {

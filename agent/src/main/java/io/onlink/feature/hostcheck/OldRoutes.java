@@ -75,7 +75,7 @@ public final class OldRoutes {
                 return Code.OTHER_IPIP
                         .error("the old route " + text + " may hide the route to "
                                 + owner.peer().name() + ", which has another gateway, link or MTU")
-                        .run("delete the old route", "ip route del " + text + selector(route));
+                        .advise("delete the old route, whose protocol is " + route.protocol());
             }
         }
         if (!needed.isEmpty()) {

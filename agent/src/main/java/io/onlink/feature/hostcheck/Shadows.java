@@ -26,7 +26,9 @@ final class Shadows {
     private final TunnelSettings settings;
     private final Map<Integer, String> names = new HashMap<>();
 
-    /** The index of the bridge. */
+    /** The name and index of the link with the workloads. */
+    private final String workloads;
+
     private final OptionalInt bridge;
 
     /**
@@ -38,33 +40,34 @@ final class Shadows {
      */
     record Shadow(boolean own, LinuxKernel.Exit exit, boolean fromNodeIp) {}
 
-    Shadows(LinuxKernel kernel, TunnelSettings settings) throws KernelException {
+    Shadows(LinuxKernel kernel, TunnelSettings settings, String workloads) throws KernelException {
         this.kernel = kernel;
         this.settings = settings;
-        this.bridge = settings.bridge().isEmpty() ? OptionalInt.empty() : kernel.index(settings.bridge());
+        this.workloads = workloads;
+        this.bridge = workloads.isEmpty() ? OptionalInt.empty() : kernel.index(workloads);
     }
 
     Map<Prefix, Shadow> find(Dump dump, List<Hop> hops) throws KernelException {
         Map<Prefix, Shadow> found = ofPeers(hops);
-        for (Prefix subnet : settings.firstSubnets()) {
-            boolean onBridge = dump.link(settings.bridge()).stream()
-                    .flatMap(Link::allAddresses)
-                    .anyMatch(address -> address.prefix().equals(subnet));
-            if (onBridge && subnet.contains(workload(subnet))) {
-                toWorkloads(subnet, hops).ifPresent(way -> found.put(subnet, new Shadow(true, way, false)));
-                if (found.isEmpty()) {
-                    Optional<LinuxKernel.Exit> exit = fromNodeIp(workload(subnet), settings.bridge());
-                    if (exit.isPresent() && !BridgePort.of(settings.bridge()).isEmpty()) {
-                        found.put(subnet, new Shadow(true, exit.get(), true));
-                    }
-                }
+        List<Prefix> own = settings.firstSubnets().stream()
+                .filter(subnet -> subnet.contains(workload(subnet)))
+                .filter(subnet -> dump.link(workloads).stream()
+                        .flatMap(Link::allAddresses)
+                        .anyMatch(address -> address.prefix().equals(subnet)))
+                .toList();
+        for (Prefix subnet : own) {
+            toWorkloads(subnet, hops).ifPresent(way -> found.put(subnet, new Shadow(true, way, false)));
+        }
+        if (!found.isEmpty()) {
+            return found;
+        }
+        for (Prefix subnet : own) {
+            Optional<LinuxKernel.Exit> exit = fromNodeIp(workload(subnet), workloads);
+            if (exit.isPresent() && !BridgePort.of(workloads).isEmpty()) {
+                found.put(subnet, new Shadow(true, exit.get(), true));
             }
         }
-        // The packets of one peer stand for all, because a rule for a source has few exceptions.
-        for (Hop hop : hops.stream()
-                .filter(one -> one.family() == Family.IPV4)
-                .limit(found.isEmpty() ? 1 : 0)
-                .toList()) {
+        for (Hop hop : hops) {
             Prefix subnet = hop.peer().subnets().get(0);
             fromNodeIp(subnet.base(), hop.way().via().linkOr(settings.tunnel()))
                     .ifPresent(exit -> found.put(subnet, new Shadow(false, exit, true)));
@@ -98,7 +101,7 @@ final class Shadows {
         }
         return exits.stream()
                 .filter(exit -> exit.equals(LinuxKernel.Exit.REFUSED)
-                        || (exit.byRule() && !exit.link().equals(settings.bridge())))
+                        || (exit.byRule() && !exit.link().equals(workloads)))
                 .findFirst();
     }
 

@@ -315,9 +315,7 @@ public final class Cluster implements Subsystem {
                 : Optional.of(Code.WORKLOAD
                         .error(
                                 "net.bridge.bridge-nf-call-iptables is not 1, so pods reach no Service whose backend is on this node")
-                        .run(
-                                "on the node, run",
-                                "modprobe br_netfilter && sysctl -w net.bridge.bridge-nf-call-iptables=1"));
+                        .advise("load the module br_netfilter on the node, and set that sysctl to 1"));
     }
 
     @Override

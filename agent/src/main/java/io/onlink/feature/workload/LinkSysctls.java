@@ -91,9 +91,7 @@ final class LinkSysctls {
                     ? List.of()
                     : List.of(Code.WORKLOAD
                             .note("the agent cannot set " + ProcFiles.sysctl(name) + ", so " + otherwise)
-                            .run(
-                                    "on the host, run",
-                                    "sysctl -w " + Problem.word(ProcFiles.sysctl(name) + "=" + value)));
+                            .advise("set it to " + value + " on the host"));
         }
     }
 }

@@ -226,8 +226,7 @@ public class Cleanup {
                 original.forgetSysctl(name);
             }
         });
-        lines.add("kept: forwarding, because " + sysctl + " is 1, so another program may need it;"
-                + " to turn it off: sysctl -w " + sysctl + "=0");
+        lines.add("kept: forwarding, because " + sysctl + " is 1, so another program may need it");
     }
 
     /** Such as "removed: 2 routes, 1 address, the packet guard". */

@@ -263,6 +263,24 @@ public final class LinuxKernel implements Kernel, Links {
         return exitOf(found.isEmpty() ? null : found.get(0), names);
     }
 
+    /**
+     * Returns whether a host route in the main table can stand in for the route from {@code source} to {@code dst}. It
+     * cannot if a rule passes the main table by. It would lose the other paths, an IPv6 gateway or the metrics of the
+     * present route, and would not follow a routing daemon.
+     */
+    public boolean hostRouteCanReplace(Ipv4 dst, Ipv4 source) throws KernelException {
+        RouteMessage.requestMatch(connection.request(), dst, source);
+        List<RouteMessage> match = connection
+                .ask(RouteMessage::decode, RouteMessage::isUnreachable)
+                .values();
+        return match.stream()
+                        .anyMatch(route ->
+                                route.isStatic() && !route.special() && route.mtu() == 0 && route.nexthop() == 0)
+                && route(dst)
+                        .filter(route -> route.table() == Uapi.RT_TABLE_MAIN)
+                        .isPresent();
+    }
+
     private Optional<Exit> exitOf(@Nullable RouteMessage route, Map<Integer, String> names) throws KernelException {
         if (route == null) {
             return Optional.empty();

@@ -76,6 +76,10 @@ public record RouteMessage(
     /** With this flag, a look-up answers with the entry of the table that has matched. */
     private static final int RTM_F_FIB_MATCH = 0x2000;
 
+    // The protocols of routes are in linux/rtnetlink.h.
+    private static final int RTPROT_STATIC = 4;
+    private static final int RTPROT_DHCP = 16;
+
     /** {@code IP6_RT_PRIO_USER}: the metric of an IPv6 route that is added without one. */
     private static final int IPV6_METRIC = 1024;
 
@@ -305,7 +309,12 @@ public record RouteMessage(
         startLookup(writer, dst, 0, RTM_F_FIB_MATCH);
     }
 
-    /** The same for a packet that arrives from this source on the link with the index {@code iif}. */
+    /** The same entry for a packet that this host sends from one of its own addresses. */
+    static void requestMatch(MessageWriter writer, Ip dst, Ip source) {
+        startLookup(writer, dst, source.family().bits(), RTM_F_FIB_MATCH).address(Uapi.RTA_SRC, source);
+    }
+
+    /** Requests the route of a packet that arrives from this source on the link with the index {@code iif}. */
     static void requestLookup(MessageWriter writer, Ip dst, Ip source, int iif) {
         startLookup(writer, dst, source.family().bits(), 0)
                 .address(Uapi.RTA_SRC, source)
@@ -331,6 +340,11 @@ public record RouteMessage(
             case Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.EINVAL, Errno.EACCES -> true;
             default -> false;
         };
+    }
+
+    /** Returns whether the route comes from an address, a user or DHCP, and so from no routing daemon. */
+    boolean isStatic() {
+        return protocol <= RTPROT_STATIC || protocol == RTPROT_DHCP;
     }
 
     /** Whether it has the form of the unreachable routes. */

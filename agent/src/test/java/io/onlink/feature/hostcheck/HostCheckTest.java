@@ -2,13 +2,16 @@ package io.onlink.feature.hostcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.firewall.BlockingRule;
 import io.onlink.feature.hostcheck.firewall.BlockingRule.Owner;
+import io.onlink.feature.hostcheck.firewall.BlockingRule.Place;
 import io.onlink.feature.hostcheck.firewall.BlockingRule.Way;
 import io.onlink.linux.model.Outer;
+import io.onlink.linux.nft.NftUapi;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.util.List;
 import java.util.Map;
@@ -91,16 +94,27 @@ class HostCheckTest {
 
     private static BlockingRule rule(
             Owner owner, String base, String chain, long handle, Way way, boolean passesReplies) {
+        Outer outer = way == Way.GOSSIP_IN ? new Outer(17, 5114) : Outer.IPIP;
+        return rule(owner, base, chain, handle, way, "tunl0", outer, Optional.empty(), passesReplies);
+    }
+
+    private static BlockingRule rule(
+            Owner owner,
+            String base,
+            String chain,
+            long handle,
+            Way way,
+            String link,
+            Outer outer,
+            Optional<Ip> destination,
+            boolean passesReplies) {
+        int hook = way == Way.SUBNET_SOURCE
+                ? NftUapi.NF_INET_POST_ROUTING
+                : way.isForwarded() ? NftUapi.NF_INET_FORWARD : NftUapi.NF_INET_LOCAL_IN;
+        Place place = new Place(hook, handle, (int) handle, handle == 0);
+        Prefix own = Prefix.parse("10.42.1.0/24");
         return new BlockingRule(
-                owner,
-                base,
-                chain,
-                handle,
-                way,
-                "tunl0",
-                way == Way.GOSSIP_IN ? new Outer(17, 5114) : Outer.IPIP,
-                Optional.empty(),
-                passesReplies);
+                owner, base, chain, handle, place, way, link, outer, false, own, destination, passesReplies);
     }
 
     @Test
@@ -112,7 +126,8 @@ class HostCheckTest {
                     assertThat(problem.advice()).startsWith("run 'onlink set forward-rules=true'");
                     assertThat(problem.command())
                             .endsWith(
-                                    "iptables -I FORWARD -i br0 -j ACCEPT; iptables -I FORWARD -o br0 -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT");
+                                    "iptables -A FORWARD -i br0 -j ACCEPT; iptables -A FORWARD -o br0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT;"
+                                            + " iptables -A FORWARD -o br0 -m conntrack --ctstate DNAT -j ACCEPT");
                 });
     }
 
@@ -124,7 +139,7 @@ class HostCheckTest {
                         rule(
                                 Owner.FIREWALLD,
                                 "inet firewalld filter_INPUT",
-                                "inet firewalld filter_INPUT",
+                                "inet firewalld filter_IN_public",
                                 7,
                                 Way.FROM_PEER),
                         rule(Owner.DOCKER, "ip filter FORWARD", "ip filter DOCKER", 4, Way.TO_SUBNET),
@@ -132,11 +147,10 @@ class HostCheckTest {
                         rule(Owner.NFTABLES, "inet fw out", "inet fw out", 0, Way.TO_PEER)))
                 .containsExactly(
                         "firewall_input: the policy of the firewall chain ip filter INPUT drops IP protocol 4 (IPIP) from peers;"
-                                + " run 'onlink doctor --open-firewall' for all that the mesh needs, or to allow this:"
-                                + " sed -i '/^# End required lines/a -A ufw-before-input -p 4 -j ACCEPT' /etc/ufw/before.rules; ufw reload",
-                        "firewall_input: a rule of the firewall chain inet firewalld filter_INPUT ('nft -a list chain"
-                                + " inet firewalld filter_INPUT', handle 7) drops IP protocol 4 (IPIP) from peers;"
-                                + " run 'onlink doctor --open-firewall' for all that the mesh needs, or to allow this: firewall-cmd --permanent --add-protocol=ipencap; firewall-cmd --reload",
+                                + " to allow this: onlink doctor --open-firewall",
+                        "firewall_input: a rule of the firewall chain inet firewalld filter_IN_public ('nft -a list chain"
+                                + " inet firewalld filter_IN_public', handle 7) drops IP protocol 4 (IPIP) from peers;"
+                                + " to allow this: onlink doctor --open-firewall",
                         "firewall_forward: a rule of the firewall chain ip filter DOCKER ('nft -a list chain ip filter"
                                 + " DOCKER', handle 4) drops packets from tunl0 to this node's subnet; to allow this: for link in tunl0 ol-+; do"
                                 + " iptables -I DOCKER-USER -i $link -j ACCEPT; iptables -I DOCKER-USER -o $link -j ACCEPT; done",
@@ -146,7 +160,7 @@ class HostCheckTest {
 
     @Test
     void droppedCarrierThatNoPeerUsesIsANote() {
-        BlockingRule rule = new BlockingRule(
+        BlockingRule rule = rule(
                 Owner.UFW,
                 "ip filter INPUT",
                 "ip filter ufw-user-input",
@@ -159,7 +173,8 @@ class HostCheckTest {
         assertThat(problems(rule))
                 .singleElement()
                 .returns(true, Problem::isNote)
-                .returns("ufw prepend allow 5117/udp", Problem::command);
+                .returns("", Problem::command)
+                .returns("unless that is intended, exempt these packets in ufw", Problem::advice);
     }
 
     /** Probes and gossip in both directions keep the connections open, and packets with another source arrive. */
@@ -170,7 +185,7 @@ class HostCheckTest {
             GOSSIP_IN | new hosts cannot join through this one: port 5114 is open only for hosts that this one contacts;\
              to open it: iptables -I INPUT -p tcp --dport 5114 -j ACCEPT; iptables -I INPUT -p udp --dport 5114 -j ACCEPT
             SUBNET_SOURCE | peers do not see the addresses of this node's workloads: the policy of the firewall chain ip\
-             filter INPUT replaces them; to keep them: for link in tunl0 ol-+; do iptables -I INPUT -o $link -j ACCEPT; done
+             filter INPUT replaces them; to keep them: for link in tunl0 ol-+; do iptables -A INPUT -o $link -j ACCEPT; done
             """)
     void harmlessRulesAreOnlyNoted(Way way, String text) {
         BlockingRule rule = rule(Owner.IPTABLES, "ip filter INPUT", "ip filter INPUT", 0, way, true);
@@ -180,20 +195,19 @@ class HostCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             DOCKER   | ip6 filter FORWARD | ol-gre6 | for link in tunl0 ol-+; do ip6tables -I DOCKER-USER -i $link -j ACCEPT;
-            UFW      | ip filter FORWARD  | ol-u-b  | for link in tunl0 ol-+; do ufw route prepend allow in on $link; ufw route prepend allow out on $link; done
-            NFTABLES | inet fw forward    | ol-u-b  | for link in tunl0 'ol-*'; do nft insert rule inet fw forward iifname "$link" accept;
-            FIREWALLD | inet firewalld f  | tunl0   | firewall-cmd --permanent --zone=trusted --add-interface=tunl0 --add-interface=ol-+ --add-interface=br0;
-            UFW      | ip filter FORWARD  | eth0    | ufw route prepend allow from 10.42.0.0/16 to 10.42.0.0/16
+            UFW      | ip filter FORWARD  | ol-u-b  | to allow this: onlink doctor --open-firewall
+            NFTABLES | inet fw forward    | ol-u-b  | for link in tunl0 'ol-*'; do nft add rule inet fw forward iifname "$link" accept;
+            FIREWALLD | inet firewalld filter_FORWARD | tunl0 | to allow this: onlink doctor --open-firewall
+            UFW      | ip filter FORWARD  | eth0    | accept packets between the mesh's subnets on eth0, or
             """)
     void adviceFitsTheLinkOfTheRoute(Owner owner, String base, String link, String advice) {
-        BlockingRule rule =
-                new BlockingRule(owner, base, base, 0, Way.TO_SUBNET, link, new Outer(6, 0), Optional.empty(), false);
+        BlockingRule rule = rule(owner, base, base, 0, Way.TO_SUBNET, link, new Outer(6, 0), Optional.empty(), false);
         assertThat(texts(rule)).singleElement().asString().contains("drops packets from " + link, advice);
     }
 
     @Test
     void dockerSettingIsNamedForDirectAccess() {
-        BlockingRule rule = new BlockingRule(
+        BlockingRule rule = rule(
                 Owner.IPTABLES,
                 "ip raw PREROUTING",
                 "ip raw PREROUTING",
@@ -254,7 +268,7 @@ class HostCheckTest {
     }
 
     private static HostFacts.WrongSource wrongSource(String way) {
-        return new HostFacts.WrongSource(Ipv4.parse("192.0.2.7"), way);
+        return new HostFacts.WrongSource(Ipv4.parse("192.0.2.7"), way, way.isEmpty());
     }
 
     @Test

@@ -26,7 +26,6 @@ public final class XfrmSwitches {
                 .filter(name -> ProcFiles.read(name).orElse(0) != 0)
                 .findFirst()
                 .map(ProcFiles::sysctl)
-                .map(name ->
-                        name + " is set, so the kernel lets unencrypted packets pass; run 'sysctl -w " + name + "=0'");
+                .map(name -> name + " is set, so the kernel lets unencrypted packets pass; set it to 0");
     }
 }

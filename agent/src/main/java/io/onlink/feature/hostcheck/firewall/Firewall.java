@@ -3,6 +3,8 @@ package io.onlink.feature.hostcheck.firewall;
 import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Prefix;
 import io.onlink.feature.hostcheck.firewall.BlockingRule.Owner;
+import io.onlink.feature.hostcheck.firewall.BlockingRule.Place;
+import io.onlink.feature.hostcheck.firewall.BlockingRule.Way;
 import io.onlink.feature.hostcheck.firewall.FirewallRules.BaseChain;
 import io.onlink.feature.hostcheck.firewall.FirewallRules.Name;
 import io.onlink.feature.hostcheck.firewall.FirewallRules.Rule;
@@ -23,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Finds rules of the host's firewall that drop the mesh's packets. Covers everything that the kernel stores in nftables,
@@ -154,16 +157,17 @@ public final class Firewall {
         boolean keepsSources = rules.baseChains().stream()
                 .anyMatch(base -> base.name().table().name().equals(TableNames.NAT));
         List<MeshPacket> packets = traffic.packets().stream()
-                .filter(packet -> !keepsSources || packet.way() != BlockingRule.Way.SUBNET_SOURCE)
+                .filter(packet -> !keepsSources || packet.way() != Way.SUBNET_SOURCE)
                 .distinct()
                 .toList();
         return dropping(packets);
     }
 
-    /** The rules that close these ports. */
+    /** Returns the rules that close these ports for the first peer, in either direction. */
     public List<BlockingRule> closing(MeshTraffic traffic, List<MeshTraffic.Port> ports) throws KernelException {
-        return dropping(
-                ports.stream().flatMap(port -> traffic.packet(port).stream()).toList());
+        return dropping(ports.stream()
+                .flatMap(port -> traffic.packets(port, traffic.peers().get(0)).stream())
+                .toList());
     }
 
     private List<BlockingRule> dropping(List<MeshPacket> packets) throws KernelException {
@@ -171,7 +175,7 @@ public final class Firewall {
         try {
             for (BaseChain base : rules.baseChains()) {
                 for (MeshPacket packet : packets) {
-                    if (packet.way().passes(base.hook()) && base.name().table().filters(packet.family())) {
+                    if (packet.way().passes(base) && base.name().table().filters(packet.family())) {
                         find(base, packet).ifPresent(blocking::add);
                     }
                 }
@@ -183,57 +187,73 @@ public final class Firewall {
     }
 
     private Optional<BlockingRule> find(BaseChain base, MeshPacket packet) throws NetlinkException {
-        FirewallWalk walk = new FirewallWalk(rules, packet);
-        Optional<Rule> drop = walk.drop(base);
+        FirewallWalk walk = new FirewallWalk(rules, base, packet);
+        Optional<Rule> drop = walk.drop();
         if (drop.isPresent()) {
-            boolean passesReplies =
-                    new FirewallWalk(rules, packet.asReply()).drop(base).isEmpty();
+            boolean passesReplies = new FirewallWalk(rules, base, packet.with(MeshPacket.State.ESTABLISHED))
+                    .drop()
+                    .isEmpty();
             // Packets that arrive although the rules drop them were not understood here.
             return packet.heard() && !passesReplies
                     ? Optional.empty()
-                    : Optional.of(rule(base, drop.get(), packet, Optional.empty(), passesReplies));
+                    : Optional.of(rule(base, drop.get(), walk.place(), packet, Optional.empty(), passesReplies));
         }
         for (Ip address : walk.destinations().stream().limit(MAX_DESTINATIONS).toList()) {
-            Optional<Rule> single = new FirewallWalk(
-                            rules, packet.to(Prefix.of(address, address.family().bits())))
-                    .drop(base);
-            if (single.isPresent()) {
-                return Optional.of(rule(base, single.get(), packet, Optional.of(address), false));
+            FirewallWalk single = new FirewallWalk(
+                    rules, base, packet.to(Prefix.of(address, address.family().bits())));
+            Optional<Rule> found = single.drop();
+            if (found.isPresent()) {
+                return Optional.of(rule(base, found.get(), single.place(), packet, Optional.of(address), false));
             }
         }
-        return Optional.empty();
+        boolean anyPort =
+                base.hook() == NftUapi.NF_INET_FORWARD && packet.ports().destination() == 0;
+        return anyPort ? find(base, packet.toOrdinaryPort()) : Optional.empty();
     }
 
     private BlockingRule rule(
-            BaseChain base, Rule rule, MeshPacket packet, Optional<Ip> destination, boolean passesReplies) {
+            BaseChain base,
+            Rule rule,
+            Place place,
+            MeshPacket packet,
+            Optional<Ip> destination,
+            boolean passesReplies) {
+        boolean gossip = packet.way() == Way.GOSSIP_IN || packet.way() == Way.GOSSIP_OUT;
         return new BlockingRule(
-                owner(base),
+                owner(base, rule),
                 base.name().table() + " " + base.name().name(),
                 rule.chain.table() + " " + rule.chain.name(),
                 rule.handle,
+                place,
                 packet.way(),
                 packet.peerLink().name(),
                 new Outer(
-                        packet.port() == 0 || packet.way() == BlockingRule.Way.TO_PORT
-                                ? packet.protocol()
-                                : MeshPacket.UDP,
-                        packet.port()),
+                        gossip ? MeshPacket.UDP : packet.protocol(),
+                        packet.ports().own()),
+                packet.ports().answer(),
+                packet.own(),
                 destination,
                 passesReplies);
     }
 
-    private Owner owner(BaseChain base) {
+    /** ufw and Docker share their tables with the user. Each answers for its own chains, and for the policy. */
+    private Owner owner(BaseChain base, Rule rule) {
         Table table = base.name().table();
+        Predicate<String> isOf = prefix -> rule.handle == 0
+                ? rules.hasChain(table, prefix)
+                : rule.chain.name().startsWith(prefix);
         if (table.name().equals("firewalld")) {
             return Owner.FIREWALLD;
         }
-        if (rules.hasChain(table, "ufw-") || rules.hasChain(table, "ufw6-")) {
+        if (isOf.test("ufw-") || isOf.test("ufw6-")) {
             return Owner.UFW;
         }
         if (table.name().equals("docker-bridges")) {
             return Owner.DOCKER_NFTABLES;
         }
-        if (rules.hasChain(table, "DOCKER")) {
+        if (base.translates()
+                ? rules.hasChain(table, "DOCKER")
+                : isOf.test("DOCKER") && rules.hasChain(table, "DOCKER-USER")) {
             return Owner.DOCKER;
         }
         boolean hasIptablesName =
@@ -241,6 +261,6 @@ public final class Firewall {
                         && table.family() != NftUapi.NFPROTO_INET
                         && Set.of("PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING")
                                 .contains(base.name().name());
-        return hasIptablesName ? Owner.IPTABLES : Owner.NFTABLES;
+        return hasIptablesName && !rules.isWrittenByNft(table) ? Owner.IPTABLES : Owner.NFTABLES;
     }
 }

@@ -9,8 +9,6 @@ import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.nft.NftUapi;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,40 +22,19 @@ import java.util.Set;
 final class FirewallCondition {
     private static final int REGISTER_BYTES = 4;
 
-    /** {@code struct xt_multiport_v1} has flags, a count, 15 ports, 15 marks for the start of a range, and invert (xt_multiport.h). */
-    private static final int MULTIPORT_PORTS = 15;
-
-    private static final int MULTIPORT_RANGES = 32;
-    private static final int MULTIPORT_INVERT = 47;
-    private static final int XT_MULTIPORT_DESTINATION = 1;
-
     /** Length of the registers {@code NFT_REG_1} to {@code NFT_REG_4}. */
     private static final int WIDE_REGISTER_BYTES = 16;
 
     private static final int REGISTERS_BYTES = 5 * WIDE_REGISTER_BYTES;
 
-    /** Offset in the headers of TCP and UDP. */
-    private static final int DESTINATION_PORT = 2;
-
-    // Connection states, as in NF_CT_STATE_BIT and XT_CONNTRACK_STATE_BIT.
-    private static final int ESTABLISHED = 2;
-    private static final int NEW = 8;
-
-    // struct xt_conntrack_mtinfo3
-    private static final int CONNTRACK_REVISION = 3;
-    private static final int CONNTRACK_MATCH_FLAGS = 146;
-    private static final int CONNTRACK_INVERT_FLAGS = 148;
-    private static final int CONNTRACK_STATE_MASK = 150;
-    private static final int XT_CONNTRACK_STATE = 1;
-
-    // struct xt_mark_mtinfo1
-    private static final int MARK_INVERT = 8;
     /** kube-proxy sets the bit 0x4000 for connections to services only. Other bits of the mark may have any value. */
-    private static final PartialBytes MARK =
+    static final PartialBytes MARK =
             PartialBytes.unknown(Integer.BYTES).bitwise(PartialBytes.inHostOrder(~0x4000), new byte[Integer.BYTES]);
 
     /** Expressions that let every packet continue with the rule. */
     private static final Set<String> STATEMENTS = Set.of("counter", "log", "last", "notrack", "objref");
+
+    private static final Set<String> ENDINGS = Set.of("immediate", "reject", "target");
 
     /** Targets of iptables that let the packet continue with the next rule. */
     private static final Set<String> PASSING_TARGETS = Set.of(
@@ -85,6 +62,7 @@ final class FirewallCondition {
     /** Register with the complete destination address, or -1. */
     private int destinationAt = -1;
 
+    private boolean unconditional = true;
     private Match match = Match.YES;
     private final List<Hit> hits = new ArrayList<>();
 
@@ -101,12 +79,19 @@ final class FirewallCondition {
         this.packet = packet;
         this.destinations = destinations;
         while (match != Match.NO && expressions.next()) {
-            match = match.and(evaluate(FirewallExpression.decode(expressions.nest())));
+            FirewallExpression expression = FirewallExpression.decode(expressions.nest());
+            unconditional &= STATEMENTS.contains(expression.name) || ENDINGS.contains(expression.name);
+            match = match.and(evaluate(expression));
         }
     }
 
     Match match() {
         return match;
+    }
+
+    /** Returns whether the rule treats all packets alike. */
+    boolean isUnconditional() {
+        return unconditional;
     }
 
     List<Hit> hits() {
@@ -146,7 +131,7 @@ final class FirewallCondition {
                         ? Match.YES
                         : DROPPING_TARGETS.contains(target) ? verdict(Match.YES, NftUapi.NF_DROP) : unknownVerdict();
             }
-            case "match" -> matchOfIptables(e);
+            case "match" -> IptablesMatch.of(e, packet);
             case "queue", "synproxy", "tproxy", "fwd", "dup" -> unknownVerdict();
             default -> { // It may load any register, as fib does.
                 registers = PartialBytes.unknown(REGISTERS_BYTES);
@@ -224,33 +209,21 @@ final class FirewallCondition {
 
     private PartialBytes tracking(int key) {
         return switch (key) {
-            case NftUapi.NFT_CT_STATE -> PartialBytes.number(state());
+            case NftUapi.NFT_CT_STATE -> PartialBytes.number(packet.state().bit);
             // Neither NAT nor a helper applies to packets of the mesh.
             case NftUapi.NFT_CT_STATUS -> PartialBytes.number(0);
             default -> PartialBytes.unknown(WIDE_REGISTER_BYTES);
         };
     }
 
-    private int state() {
-        return packet.reply() ? ESTABLISHED : NEW;
-    }
-
     private PartialBytes payload(FirewallExpression e) {
         int offset = e.number(NftUapi.NFTA_PAYLOAD_OFFSET);
         int length = e.number(NftUapi.NFTA_PAYLOAD_LEN);
-        int base = e.number(NftUapi.NFTA_PAYLOAD_BASE);
-        // iptables compares both ports at once, as in ufw's rule for DHCP clients.
-        int ports = DESTINATION_PORT + Short.BYTES;
-        if (base == NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER && offset + length <= ports && packet.port() != 0) {
-            return PartialBytes.unknown(ports)
-                    .with(DESTINATION_PORT, PartialBytes.of((byte) (packet.port() >> Byte.SIZE), (byte) packet.port()))
-                    .slice(offset, length);
-        }
-        if (base != NftUapi.NFT_PAYLOAD_NETWORK_HEADER
-                || offset + length > packet.family().headerBytes()) {
-            return PartialBytes.unknown(WIDE_REGISTER_BYTES);
-        }
-        return packet.header().slice(offset, length);
+        return switch (e.number(NftUapi.NFTA_PAYLOAD_BASE)) {
+            case NftUapi.NFT_PAYLOAD_NETWORK_HEADER -> packet.header().slice(offset, length);
+            case NftUapi.NFT_PAYLOAD_TRANSPORT_HEADER -> packet.transport().slice(offset, length);
+            default -> PartialBytes.unknown(WIDE_REGISTER_BYTES);
+        };
     }
 
     private PartialBytes bitwise(FirewallExpression e) throws NetlinkException {
@@ -303,48 +276,5 @@ final class FirewallCondition {
             }
         }
         return (e.number(NftUapi.NFTA_LOOKUP_FLAGS) & NftUapi.NFT_LOOKUP_F_INV) == 0 ? any : any.not();
-    }
-
-    /** A match that iptables has not translated. Only the connection state, the mark and lists of ports are understood. */
-    private Match matchOfIptables(FirewallExpression e) {
-        String name = e.text(NftUapi.NFTA_MATCH_NAME);
-        byte[] bytes = e.bytes(NftUapi.NFTA_MATCH_INFO);
-        if (name.equals("comment")) {
-            return Match.YES;
-        }
-        if (name.equals("multiport") && e.number(NftUapi.NFTA_MATCH_REV) == 1 && bytes.length > MULTIPORT_INVERT) {
-            return multiport(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()));
-        }
-        if (name.equals("mark") && bytes.length > MARK_INVERT) {
-            Match equal = MARK.bitwise(Arrays.copyOfRange(bytes, Integer.BYTES, MARK_INVERT), new byte[Integer.BYTES])
-                    .equal(Arrays.copyOf(bytes, Integer.BYTES));
-            return bytes[MARK_INVERT] == 0 ? equal : equal.not();
-        }
-        if (!name.equals("conntrack")
-                || e.number(NftUapi.NFTA_MATCH_REV) != CONNTRACK_REVISION
-                || bytes.length < CONNTRACK_STATE_MASK + Short.BYTES) {
-            return Match.MAYBE;
-        }
-        ByteBuffer info = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
-        if (info.getShort(CONNTRACK_MATCH_FLAGS) != XT_CONNTRACK_STATE) {
-            return Match.MAYBE;
-        }
-        boolean inverted = (info.getShort(CONNTRACK_INVERT_FLAGS) & XT_CONNTRACK_STATE) != 0;
-        boolean is = (info.getShort(CONNTRACK_STATE_MASK) & state()) != 0;
-        return is == inverted ? Match.NO : Match.YES;
-    }
-
-    /** ufw writes such a match for each application profile, also for ours. */
-    private Match multiport(ByteBuffer info) {
-        if (info.get(0) != XT_MULTIPORT_DESTINATION || packet.port() == 0) {
-            return Match.MAYBE;
-        }
-        boolean listed = false;
-        for (int i = 0; i < Math.min(info.get(1), MULTIPORT_PORTS); i++) {
-            int at = Short.BYTES * (1 + i);
-            int last = info.getChar(info.get(MULTIPORT_RANGES + i) == 0 ? at : at + Short.BYTES);
-            listed |= info.getChar(at) <= packet.port() && packet.port() <= last;
-        }
-        return listed == (info.get(MULTIPORT_INVERT) == 0) ? Match.YES : Match.NO;
     }
 }

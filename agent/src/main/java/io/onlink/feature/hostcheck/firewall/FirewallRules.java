@@ -25,6 +25,10 @@ final class FirewallRules {
      */
     private static final int MAX_RULES = 10_000;
 
+    /** iptables writes none of these expressions, and cannot list a table that has one. */
+    private static final Set<String> ONLY_OF_NFT = Set.of("ct", "lookup", "reject", "log", "masq", "nat");
+
+    private final Set<Table> writtenByNft = new HashSet<>();
     private final List<BaseChain> baseChains = new ArrayList<>();
     private final Set<Name> chains = new HashSet<>();
     private final Map<Table, Integer> sizes = new HashMap<>();
@@ -61,8 +65,16 @@ final class FirewallRules {
      *
      * @param hook {@code NF_INET_*}
      * @param drops whether its policy is drop
+     * @param translates whether its type is nat
      */
-    record BaseChain(Name name, int hook, boolean drops) {}
+    record BaseChain(Name name, int hook, int priority, boolean drops, boolean translates) {
+        /** {@code NF_IP_PRI_CONNTRACK} in linux/netfilter_ipv4.h. */
+        private static final int TRACKING = -200;
+
+        boolean precedesTracking() {
+            return priority < TRACKING && (hook == NftUapi.NF_INET_PRE_ROUTING || hook == NftUapi.NF_INET_LOCAL_OUT);
+        }
+    }
 
     /** A rule. {@code handle} is its number in {@code nft -a list}; 0 stands for the policy of the chain. */
     static final class Rule {
@@ -98,6 +110,10 @@ final class FirewallRules {
     /** Returns whether a table of the family {@code ip} has this chain. */
     boolean hasChain(String table, String chain) {
         return chains.contains(new Name(new Table(NftUapi.NFPROTO_IPV4, table), chain));
+    }
+
+    boolean isWrittenByNft(Table table) {
+        return writtenByNft.contains(table);
     }
 
     private boolean isTooLarge(Table table) {
@@ -199,13 +215,15 @@ final class FirewallRules {
         Table of = name.table();
         String type = NftUapi.findName(attributes, NftUapi.NFTA_CHAIN_TYPE);
         int hook = attributes.findNest(NftUapi.NFTA_CHAIN_HOOK).findBe32(NftUapi.NFTA_HOOK_HOOKNUM, -1);
+        int priority = attributes.findNest(NftUapi.NFTA_CHAIN_HOOK).findBe32(NftUapi.NFTA_HOOK_PRIORITY, 0);
         boolean drops = attributes.findBe32(NftUapi.NFTA_CHAIN_POLICY, NftUapi.NF_ACCEPT) == NftUapi.NF_DROP;
         chains.add(name);
         sizes.merge(of, attributes.findBe32(NftUapi.NFTA_CHAIN_USE, 0), Integer::sum);
         // Chains of type nat translate addresses. Only a changed source matters to the mesh.
-        boolean relevant = type.equals("nat") == (hook == NftUapi.NF_INET_POST_ROUTING);
+        boolean translates = type.equals("nat");
+        boolean relevant = !translates || hook == NftUapi.NF_INET_POST_ROUTING;
         if (hook >= 0 && (of.filters(Family.IPV4) || of.filters(Family.IPV6)) && relevant) {
-            baseChains.add(new BaseChain(name, hook, drops));
+            baseChains.add(new BaseChain(name, hook, priority, drops, translates));
         }
     }
 
@@ -217,6 +235,9 @@ final class FirewallRules {
         AttributeReader list = rule.expressions();
         while (list.next()) {
             FirewallExpression expression = FirewallExpression.decode(list.nest());
+            if (ONLY_OF_NFT.contains(expression.name)) {
+                writtenByNft.add(name.table());
+            }
             if (expression.name.equals("lookup")) {
                 usedSets.add(new Name(name.table(), expression.text(NftUapi.NFTA_LOOKUP_SET)));
             }

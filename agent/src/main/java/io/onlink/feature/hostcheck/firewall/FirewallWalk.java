@@ -1,6 +1,7 @@
 package io.onlink.feature.hostcheck.firewall;
 
 import io.onlink.base.inet.Ip;
+import io.onlink.feature.hostcheck.firewall.BlockingRule.Place;
 import io.onlink.feature.hostcheck.firewall.FirewallRules.BaseChain;
 import io.onlink.feature.hostcheck.firewall.FirewallRules.Name;
 import io.onlink.feature.hostcheck.firewall.FirewallRules.Rule;
@@ -26,6 +27,7 @@ final class FirewallWalk {
     private static final int MAX_RULES = 20_000;
 
     private final FirewallRules rules;
+    private final BaseChain base;
     private final MeshPacket packet;
 
     /** Addresses with which rules compared the destination, although only its subnet is known. */
@@ -33,9 +35,18 @@ final class FirewallWalk {
 
     private int evaluated;
 
-    FirewallWalk(FirewallRules rules, MeshPacket packet) {
+    private Place place;
+
+    FirewallWalk(FirewallRules rules, BaseChain base, MeshPacket packet) {
         this.rules = rules;
-        this.packet = packet;
+        this.base = base;
+        this.packet = packet.in(base);
+        this.place = new Place(base.hook(), 0, 0, true);
+    }
+
+    /** Returns where the packet has ended in the base chain. */
+    Place place() {
+        return place;
     }
 
     Set<Ip> destinations() {
@@ -50,7 +61,7 @@ final class FirewallWalk {
     }
 
     /** The rule of the base chain, or of a chain it jumps to, that drops the packet. Empty if it may be accepted. */
-    Optional<Rule> drop(BaseChain base) throws NetlinkException {
+    Optional<Rule> drop() throws NetlinkException {
         Ends ends = follow(base.name(), 0);
         if (ends.returned) {
             if (!base.drops()) {
@@ -63,7 +74,9 @@ final class FirewallWalk {
 
     private Ends follow(Name chain, int depth) throws NetlinkException {
         Ends ends = new Ends();
+        int number = 0;
         for (Rule rule : rules.rules(chain)) {
+            number++;
             if (++evaluated > MAX_RULES || depth > MAX_DEPTH) {
                 ends.accepted = true;
                 return ends;
@@ -80,6 +93,10 @@ final class FirewallWalk {
                 goesOn |= !certain;
             }
             if (!goesOn) {
+                if (depth == 0) {
+                    boolean dropsRest = condition.isUnconditional() && rule.equals(ends.dropped);
+                    place = new Place(base.hook(), rule.handle, number, dropsRest);
+                }
                 return ends;
             }
         }

@@ -1,12 +1,16 @@
 package io.onlink.feature.hostcheck.firewall;
 
+import static io.onlink.linux.model.Device.RELAY_PORT;
+
 import io.onlink.base.inet.Family;
-import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.feature.hostcheck.firewall.BlockingRule.Way;
+import io.onlink.feature.hostcheck.firewall.MeshPacket.Ports;
+import io.onlink.feature.hostcheck.firewall.MeshPacket.State;
 import io.onlink.linux.model.Outer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,6 +37,7 @@ public record MeshTraffic(
         boolean dhcp) {
     private static final int DNS = 53;
     private static final int DHCP = 67;
+    private static final int DHCP_CLIENT = 68;
 
     /** The name and index of a link. */
     public record Device(String name, int index) {
@@ -51,8 +56,14 @@ public record MeshTraffic(
      * @param link the link of the route to that subnet
      * @param outers the packets that it exchanges with this host in the underlay
      * @param heard those of them that are known to arrive
+     * @param ports the ports besides that of gossip on which the peer depends now
      */
-    public record Remote(Prefix node, Prefix subnet, Device link, List<Outer> outers, List<Outer> heard) {}
+    public record Remote(
+            Prefix node, Prefix subnet, Device link, List<Outer> outers, List<Outer> heard, List<Port> ports) {
+        public Remote(Prefix node, Prefix subnet, Device link, List<Outer> outers, List<Outer> heard) {
+            this(node, subnet, link, outers, heard, List.of());
+        }
+    }
 
     /** A port of this host. With {@code inside}, its packets arrive through the tunnel. */
     public record Port(int number, boolean tcp, boolean inside) {}
@@ -70,72 +81,91 @@ public record MeshTraffic(
 
     /** One packet of each kind for each peer. */
     List<MeshPacket> packets() {
-        Prefix own = Prefix.of(nodeIp, 32);
         List<MeshPacket> packets = new ArrayList<>();
         for (Remote peer : peers) {
-            for (int protocol : List.of(MeshPacket.UDP, MeshPacket.TCP)) {
-                packets.add(in(Way.GOSSIP_IN, protocol, gossipPort, peer.node, own, false));
-                packets.add(out(Way.GOSSIP_OUT, protocol, gossipPort, own, peer.node));
-            }
-            Optional<Prefix> local =
-                    peer.subnet.family().among(subnets).stream().findFirst();
-            if (local.isEmpty()) {
+            MeshPacket datagram = fromPeer(Way.GOSSIP_IN, MeshPacket.UDP, Ports.both(gossipPort), peer);
+            Collections.addAll(packets, datagram, datagram.mirrored());
+            addBothEnds(fromPeer(Way.GOSSIP_IN, MeshPacket.TCP, Ports.to(gossipPort), peer), packets);
+            Prefix local = subnet(peer.subnet.family()).orElse(null);
+            if (local == null) {
                 continue;
             }
             for (Outer outer : peer.outers) {
-                packets.add(
-                        in(Way.FROM_PEER, outer.protocol(), outer.port(), peer.node, own, peer.heard.contains(outer)));
-                packets.add(out(Way.TO_PEER, outer.protocol(), outer.port(), own, peer.node));
+                MeshPacket arriving = fromPeer(Way.FROM_PEER, outer.protocol(), udp(outer.port()), peer);
+                Collections.addAll(packets, arriving.heard(peer.heard.contains(outer)), arriving.mirrored());
             }
-            packets.add(forwarded(Way.TO_SUBNET, peer.link, workloads, peer.subnet, local.get()));
-            packets.add(forwarded(Way.FROM_SUBNET, workloads, peer.link, local.get(), peer.subnet));
-            packets.add(forwarded(Way.SUBNET_SOURCE, Device.NONE, peer.link, local.get(), peer.subnet));
+            peer.ports.forEach(port -> packets.addAll(packets(port, peer)));
+            Ports any = Ports.to(0);
+            MeshPacket inner =
+                    new MeshPacket(Way.TO_SUBNET, MeshPacket.TCP, any, peer.link, workloads, peer.subnet, local);
+            Collections.addAll(packets, inner, inner.mirrored());
+            packets.add(
+                    new MeshPacket(Way.SUBNET_SOURCE, MeshPacket.TCP, any, workloads, peer.link, local, peer.subnet));
         }
-        resolver.ifPresent(address ->
-                Family.IPV4.among(subnets).stream().limit(1).forEach(local -> addQueries(address, local, packets)));
+        resolver.ifPresent(address -> subnet(Family.IPV4).ifPresent(local -> addQueries(address, local, packets)));
         return packets;
     }
 
-    /** Returns the packet that the first peer sends to this port. */
-    Optional<MeshPacket> packet(Port port) {
+    /** Returns the packets that this port exchanges with a peer, in both directions. */
+    List<MeshPacket> packets(Port port, Remote peer) {
         int protocol = port.tcp ? MeshPacket.TCP : MeshPacket.UDP;
-        Remote peer = peers.get(0);
-        if (!port.inside) {
-            return Optional.of(in(Way.TO_PORT, protocol, port.number, peer.node, Prefix.of(nodeIp, 32), false));
-        }
-        return Family.IPV4.among(subnets).stream()
-                .filter(any -> !peer.link.name().isEmpty())
-                .findFirst()
-                .map(local -> new MeshPacket(
-                        Way.TO_PORT, protocol, port.number, peer.link, Device.NONE, peer.subnet, local, false, false));
+        Ports ports = port.tcp ? Ports.to(port.number) : udp(port.number);
+        Optional<MeshPacket> request = port.inside
+                ? subnet(peer.subnet.family())
+                        .map(local -> new MeshPacket(
+                                Way.TO_PORT, protocol, ports, peer.link, Device.NONE, peer.subnet, host(local)))
+                : Optional.of(fromPeer(Way.TO_PORT, protocol, ports, peer));
+        // A relay chooses the port to which the ends send.
+        return request.map(in -> List.of(
+                        in,
+                        port.tcp
+                                ? in.answer()
+                                : port.number == RELAY_PORT ? in.answer().with(State.NEW) : in.mirrored()))
+                .orElse(List.of());
+    }
+
+    private Optional<Prefix> subnet(Family family) {
+        return family.among(subnets).stream().findFirst();
+    }
+
+    private static Prefix host(Prefix subnet) {
+        return Prefix.of(subnet.tunnelAddress(), subnet.family().bits());
+    }
+
+    private static Ports udp(int port) {
+        return port == Outer.FOU.port() || port == RELAY_PORT ? Ports.to(port) : Ports.both(port);
+    }
+
+    private MeshPacket fromPeer(Way way, int protocol, Ports ports, Remote peer) {
+        return new MeshPacket(way, protocol, ports, underlay, Device.NONE, peer.node, Prefix.of(nodeIp, 32));
+    }
+
+    /** Adds the packets of a service of which each host is both server and client. */
+    private static void addBothEnds(MeshPacket request, List<MeshPacket> packets) {
+        MeshPacket own = request.mirrored();
+        Collections.addAll(packets, request, own, request.answer(), own.answer());
     }
 
     private void addQueries(Ipv4 address, Prefix local, List<MeshPacket> packets) {
-        peers.stream()
-                .filter(peer -> peer.subnet.family() == Family.IPV4)
-                .forEach(peer -> packets.add(query(DNS, peer.link, peer.subnet, local.tunnelAddress())));
-        packets.add(query(DNS, workloads, local, address));
-        if (dhcp) {
-            packets.add(query(DHCP, workloads, Prefix.of(Ipv4.ANY, 32), new Ipv4(-1)));
+        for (Remote peer : peers) {
+            if (peer.subnet.family() == Family.IPV4 && !peer.link.name().isEmpty()) {
+                addBothEnds(query(Ports.to(DNS), peer.link, peer.subnet, host(local)), packets);
+            }
         }
-        packets.removeIf(packet ->
-                packet.way() == Way.TO_RESOLVER && packet.input().name().isEmpty());
+        if (workloads.name().isEmpty()) {
+            return;
+        }
+        MeshPacket query = query(Ports.to(DNS), workloads, local, Prefix.of(address, 32));
+        Collections.addAll(packets, query, query.answer());
+        if (dhcp) {
+            // Connection tracking relates no answer to a broadcast.
+            Ports ports = new Ports(DHCP_CLIENT, DHCP, false);
+            packets.add(query(ports, workloads, Prefix.of(Ipv4.ANY, 32), Prefix.of(new Ipv4(-1), 32)));
+            packets.add(query(ports, workloads, local, local).answer().with(State.NEW));
+        }
     }
 
-    private static MeshPacket query(int port, Device input, Prefix from, Ip to) {
-        return new MeshPacket(
-                Way.TO_RESOLVER, MeshPacket.UDP, port, input, Device.NONE, from, Prefix.of(to, 32), false, false);
-    }
-
-    private MeshPacket in(Way way, int protocol, int port, Prefix from, Prefix to, boolean heard) {
-        return new MeshPacket(way, protocol, port, underlay, Device.NONE, from, to, heard, false);
-    }
-
-    private MeshPacket out(Way way, int protocol, int port, Prefix from, Prefix to) {
-        return new MeshPacket(way, protocol, port, Device.NONE, underlay, from, to, false, false);
-    }
-
-    private static MeshPacket forwarded(Way way, Device input, Device output, Prefix from, Prefix to) {
-        return new MeshPacket(way, MeshPacket.TCP, 0, input, output, from, to, false, false);
+    private static MeshPacket query(Ports ports, Device input, Prefix from, Prefix to) {
+        return new MeshPacket(Way.TO_RESOLVER, MeshPacket.UDP, ports, input, Device.NONE, from, to);
     }
 }

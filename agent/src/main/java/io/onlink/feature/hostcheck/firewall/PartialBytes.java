@@ -59,8 +59,10 @@ final class PartialBytes {
 
     /** A part of the bytes. What is beyond the end is unknown. */
     PartialBytes slice(int from, int length) {
-        return new PartialBytes(
-                Arrays.copyOfRange(value, from, from + length), Arrays.copyOfRange(known, from, from + length));
+        return from > value.length
+                ? unknown(length)
+                : new PartialBytes(
+                        Arrays.copyOfRange(value, from, from + length), Arrays.copyOfRange(known, from, from + length));
     }
 
     /** These bytes with others written over them. */

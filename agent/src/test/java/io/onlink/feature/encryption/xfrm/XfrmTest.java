@@ -163,7 +163,7 @@ class XfrmTest {
                 assertThat(XfrmSwitches.problem(kernel.dump(), A)).isEmpty();
                 run("sysctl -w net.ipv4.conf.other0.disable_xfrm=1");
                 assertThat(XfrmSwitches.problem(kernel.dump(), A).orElseThrow())
-                        .endsWith("'sysctl -w net.ipv4.conf.other0.disable_xfrm=0'");
+                        .contains("net.ipv4.conf.other0.disable_xfrm is set");
             }
         });
     }

@@ -12,6 +12,7 @@ import io.onlink.feature.hostcheck.firewall.MeshTraffic.Remote;
 import io.onlink.linux.Namespace;
 import io.onlink.linux.model.Outer;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class FirewallTest {
 
     private static List<String> blocking(Firewall firewall, Remote peer) throws Exception {
         return firewall.blocking(traffic(peer)).stream()
+                .filter(rule -> !rule.answers() && !rule.admitsSomePorts())
                 .map(rule ->
                         rule.way() + (rule.passesReplies() ? " except replies" : "") + " by " + rule.owner() + " in "
                                 + rule.chain()
@@ -112,6 +114,25 @@ class FirewallTest {
                         "FROM_PEER except replies by NFTABLES in inet drop2 input",
                         "TO_SUBNET except replies by NFTABLES in inet drop2 forward",
                         "FROM_SUBNET except replies by NFTABLES in inet drop2 forward");
+    }
+
+    @Test
+    void chainsWithoutAStateDropTheAnswersOfTcp() throws Exception {
+        assertThat(ofForms(BlockingRule::answers))
+                .containsExactly("ip accept1 input", "inet accept2 input", "ip accept4 output");
+    }
+
+    @Test
+    void forwardChainThatAdmitsSomePortsIsFound() throws Exception {
+        assertThat(ofForms(BlockingRule::admitsSomePorts)).containsOnly("ip accept5 forward");
+    }
+
+    private static List<String> ofForms(Predicate<BlockingRule> which) throws Exception {
+        Remote peer = new Remote(PEER, Prefix.parse("10.42.2.0/24"), TUNNEL, List.of(), List.of());
+        return FirewallRecording.load("forms.gz").blocking(traffic(peer)).stream()
+                .filter(which)
+                .map(BlockingRule::chain)
+                .toList();
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules of other programs that look like an answer, but are none. */
 @Tag("netns")
@@ -43,6 +44,38 @@ class ForeignRulesTest {
             run("iptables-nft -A FORWARD -m mark --mark " + mark + " -j ACCEPT");
             assertThat(blocking().stream().anyMatch(BlockingRule::isForwardPolicy))
                     .isEqualTo(blocked);
+        });
+    }
+
+    /** With {@code --tcp-option}, every version of iptables leaves the ports to its own match. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            filter | INPUT      | -p tcp --dport 22 --tcp-option 2
+            filter | INPUT      | -p tcp ! --dport 5114 --tcp-option 2
+            filter | INPUT      | -p tcp ! --syn --tcp-option 2
+            filter | INPUT      | -p tcp --sport 443
+            filter | INPUT      | -p tcp -m multiport --sports 80,443
+            filter | INPUT      | -m state --state ESTABLISHED
+            raw    | PREROUTING | -m conntrack --ctstate NEW
+            """)
+    void ruleThatCannotMatchAcceptsNoGossip(String table, String chain, String match) throws Exception {
+        Namespace.inside(() -> {
+            String append = "iptables-nft -t " + table + " -A " + chain;
+            run(append + " " + match + " -j ACCEPT");
+            run(append + " -p tcp --dport 5114 -j DROP");
+            assertThat(blocking()).extracting(BlockingRule::way).containsExactly(BlockingRule.Way.GOSSIP_IN);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"oifname tunl0", "tcp dport 5114", "tcp sport 5114"})
+    void ruleThatCannotMatchAcceptsNoWorkloadBeforeRouting(String match) throws Exception {
+        Namespace.inside(() -> {
+            feed(
+                    "nft -f -",
+                    "table inet f { chain p { type filter hook prerouting priority 0; " + match
+                            + " accept; ip saddr 10.42.1.0/24 drop; }; }\n");
+            assertThat(blocking()).singleElement().matches(BlockingRule::dropsAllWorkloads);
         });
     }
 
