@@ -13,8 +13,8 @@ from threading import Lock
 from worlds.system import Stop
 
 from . import firewalls, routes
-from .user import expect, is_healthy
 from .pair import Pair, SetUp
+from .user import expect, is_healthy
 
 SUBNETS = (("auto", "auto"), ("own", "own"), ("auto", "own"), ("own", "auto"))
 UNDERLAYS = list(product(("nic", "second-nic", "loopback"), ("direct", "ipv4-gateway", "ipv6-gateway")))

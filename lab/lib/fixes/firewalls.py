@@ -7,8 +7,8 @@ from itertools import product
 
 from worlds.system import Stop
 
-from .user import expect, explain, is_healthy, mend, run
 from .pair import FORBIDDEN, OUTSIDE, Pair, connection, exchange
+from .user import expect, explain, is_healthy, mend, run
 
 HOOKS = ("prerouting", "input", "forward", "output", "postrouting")
 TABLES = {

@@ -4,8 +4,8 @@ from collections.abc import Callable
 
 from worlds.system import Namespace, Stop
 
-from .user import expect, explain, mend, run
 from .pair import OUTSIDE, Pair, connection
+from .user import expect, explain, mend, run
 
 # The router has this network, and a VPN takes its packets.
 OFFICE = "10.9.0.0/16"

@@ -1,5 +1,7 @@
 package io.onlink.docs;
 
+import java.util.TreeMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.core.status.Code;
@@ -22,8 +24,19 @@ class AdviceTest {
     private static final Pattern COMMAND =
             Pattern.compile("\\.run\\([^)]|'(onlink (un)?set |onlink invite|modprobe|sysctl)|Problem\\.invite");
 
+    /** A line with a text that has the beginning of a command that changes routes, the firewall or a sysctl. */
+    private static final Pattern FIX = Pattern.compile("(?m)^[^*\n]*\"[^\"\n]*(ip route (add|del|replace|flush)| rule add "
+            + "|sysctl -w|nft (add|insert)|\"nft \"|\"ip6tables|iptables -[AI%]|ufw (route|prepend|allow)|firewall-cmd -).*");
+
+    /** These files name such commands only to report what Onlink itself has done. */
+    private static final Set<String> REPORTS = Set.of("Change", "Cleanup", "Workloads");
+
     private static List<List<String>> rows() throws IOException {
-        return Files.readAllLines(Path.of("src/test/resources/advice.txt")).stream()
+        return rows("advice.txt");
+    }
+
+    private static List<List<String>> rows(String file) throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources", file)).stream()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> List.of(line.split(" *\\| ", -1)))
                 .toList();
@@ -42,6 +55,26 @@ class AdviceTest {
                 assertThat(Path.of("../lab/scenarios", row.get(1))).content().contains(row.get(2));
             }
         }
+    }
+
+    @Test
+    void everyPrintedFixHasATestWithPackets() throws IOException {
+        Map<String, Long> printed = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                long commands = FIX.matcher(Files.readString(file)).results().count();
+                String name = file.getFileName().toString().replace(".java", "");
+                if (commands > 0 && !REPORTS.contains(name)) {
+                    printed.put(name, commands);
+                }
+            }
+        }
+        Map<String, Long> tested = new TreeMap<>();
+        for (List<String> row : rows("fixes.txt")) {
+            tested.put(row.get(0), Long.valueOf(row.get(1)));
+            assertThat(Path.of("../lab", row.get(2))).content().contains(row.get(3));
+        }
+        assertThat(printed).isEqualTo(tested);
     }
 
     @Test

@@ -33,14 +33,14 @@ final class FirewallAdvice {
         this.link = rule.link().isEmpty() ? facts.tunnel() : rule.link();
     }
 
-    /** One problem for each base chain and fix. An error has priority over a note. */
+    /** One problem for each base chain, code and fix. An error has priority over a note. */
     static Collection<Problem> problems(HostFacts facts) {
         Map<String, Problem> problems = new LinkedHashMap<>();
         for (List<BlockingRule> alike : grouped(
                 Stream.concat(facts.firewall().stream(), facts.avoided().stream()),
                 rule -> List.of(rule.chain(), rule.handle(), rule.way(), rule.link(), rule.outer(), rule.own()))) {
             Problem problem = new FirewallAdvice(alike, facts).problem();
-            String fix = problem.command().isEmpty() ? problem.code() + problem.advice() : problem.command();
+            String fix = problem.code() + (problem.command().isEmpty() ? problem.advice() : problem.command());
             problems.merge(alike.get(0).base() + " " + fix, problem, (first, next) -> first.isNote() ? next : first);
         }
         return problems.values();

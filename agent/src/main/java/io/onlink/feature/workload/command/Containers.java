@@ -130,9 +130,7 @@ public final class Containers {
                         .note("rp_filter is strict, so other hosts cannot reach containers whose default route"
                                 + " is in another network: "
                                 + names)
-                        .run(
-                                "restart them after this command, and keep its value in /etc/sysctl.d",
-                                "sysctl -w net.ipv4.conf.all.rp_filter=2"));
+                        .advise("set net.ipv4.conf.all.rp_filter to 2, also in /etc/sysctl.d, and restart them"));
     }
 
     private static Stream<String> named(Predicate<Running> which) {
