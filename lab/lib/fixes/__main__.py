@@ -26,6 +26,7 @@ SET_UPS = [
 ]
 # All agents share one processor, so only one pair starts at a time.
 STARTING = Lock()
+AT_ONCE = 6
 PATTERN = "|".join(word for word in sys.argv[1:] if not word.isdigit())
 
 
@@ -66,8 +67,8 @@ def try_set_up(number: int) -> None:
 
 def main() -> None:
     numbers = [int(word) for word in sys.argv[1:] if word.isdigit()] or range(len(SET_UPS))
-    # A case mostly waits for the agent's next check, so the set-ups run at the same time.
-    with ThreadPoolExecutor(len(numbers)) as threads:
+    # A case mostly waits for the agent's next check, so several set-ups run at the same time.
+    with ThreadPoolExecutor(AT_ONCE) as threads:
         list(threads.map(try_set_up, numbers))
 
 

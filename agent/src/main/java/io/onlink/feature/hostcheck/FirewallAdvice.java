@@ -159,11 +159,11 @@ final class FirewallAdvice {
             return "if Docker wrote the rule, set \"allow-direct-routing\": true in its daemon.json, or create the"
                     + " network with -o com.docker.network.bridge.trusted_host_interfaces=" + link + DOCKER_NETWORK;
         }
-        return "unless that is intended, exempt these packets "
+        return "unless that is intended, exempt these packets from the chain " + rule.chain()
                 + switch (rule.owner()) {
-                    case UFW -> "in ufw";
-                    case FIREWALLD -> "in firewalld";
-                    default -> "in that chain";
+                    case UFW -> ", with ufw";
+                    case FIREWALLD -> ", with firewalld";
+                    default -> "";
                 };
     }
 }

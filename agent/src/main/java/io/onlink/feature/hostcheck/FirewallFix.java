@@ -176,12 +176,14 @@ record FirewallFix(BlockingRule rule, HostFacts facts) {
     }
 
     /**
-     * A rule for a port comes first in the chain. A rule for forwarded packets admits much more, so it comes directly
-     * before the rule that drops them, and the user's earlier rules keep their effect.
+     * A rule for this host's own ports can come first. In a chain that forwarded packets pass, new rules come directly
+     * before the rule that drops them, so that the user's earlier rules keep their effect. That includes the rules for
+     * ports there, which would shift the numbers in the other commands.
      */
     private List<String> accept(List<Packets> all) {
         Place place = rule.place();
-        boolean first = !rule.way().isForwarded() || place.number() == 1 || isInDockersChain();
+        boolean local = place.hook() == NftUapi.NF_INET_LOCAL_IN || place.hook() == NftUapi.NF_INET_LOCAL_OUT;
+        boolean first = local || place.number() == 1 || isInDockersChain();
         boolean last = !first && place.handle() == 0;
         List<String> base =
                 Stream.of(rule.base().split(" ", -1)).map(Problem::word).toList();

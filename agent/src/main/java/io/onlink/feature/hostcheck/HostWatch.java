@@ -1,5 +1,9 @@
 package io.onlink.feature.hostcheck;
 
+import io.onlink.core.mesh.Advertisement;
+import io.onlink.core.state.PeerCacheFile;
+import io.onlink.base.inet.Ip;
+import io.onlink.base.config.Seed;
 import io.onlink.base.config.Config;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
@@ -73,6 +77,7 @@ public final class HostWatch {
     private final Set<List<?>> named = new HashSet<>();
 
     private @Nullable HostFacts last;
+    private @Nullable List<Ipv4> expected;
     private String workloads = "";
     private int nextGroup;
     private Forwarding forwarding = Forwarding.UNCHECKED;
@@ -280,7 +285,16 @@ public final class HostWatch {
             links.add(underlay);
             List<Outer> outers = carriers.outers(config.encryptsAllPairs(settings.nodeIp()));
             inUse.addAll(outers);
-            remotes.add(new Remote(ANY, ANY, device(settings.tunnel()), outers, List.of()));
+            Device tunnel = device(settings.tunnel());
+            remotes.add(new Remote(ANY, ANY, tunnel, outers, List.of()));
+            for (Ipv4 host : expected()) {
+                remotes.add(new Remote(Prefix.of(host, 32), ANY, tunnel, outers, List.of()));
+                kernel.exit(host, settings.nodeIp(), names)
+                        .filter(exit -> strict && !exit.link().equals(underlay))
+                        .ifPresent(exit -> detours.put(host, exit.link()));
+            }
+        } else {
+            expected = null;
         }
         // The node IP may be on lo, and peers may be behind different links.
         Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
@@ -313,6 +327,20 @@ public final class HostWatch {
                         .map(Link.Address::local)
                         .collect(Collectors.toSet()),
                 detectsNodeIp);
+    }
+
+    /** Returns the last peers and the seeds. What drops their packets may be the reason why this host has no peers. */
+    private List<Ipv4> expected() {
+        if (expected == null) {
+            Stream<Ipv4> last = PeerCacheFile.readIfAllowed(config.stateDir()).stream().map(Advertisement::nodeIp);
+            Stream<Ipv4> seeds = config.seeds().stream().map(Seed::host).filter(Ip::isMeant).map(Ipv4::parse);
+            expected = Stream.concat(last, seeds)
+                    .filter(host -> !host.equals(settings.nodeIp()) && !host.isLoopback())
+                    .distinct()
+                    .limit(GROUP)
+                    .toList();
+        }
+        return expected;
     }
 
     /** The other links of the mesh have the node IP as their local address, whatever the route says. */

@@ -174,7 +174,7 @@ class HostCheckTest {
                 .singleElement()
                 .returns(true, Problem::isNote)
                 .returns("", Problem::command)
-                .returns("unless that is intended, exempt these packets in ufw", Problem::advice);
+                .returns("unless that is intended, exempt these packets from the chain ip filter ufw-user-input, with ufw", Problem::advice);
     }
 
     /** Probes and gossip in both directions keep the connections open, and packets with another source arrive. */

@@ -201,6 +201,29 @@ class HostWatchTest {
     }
 
     @Test
+    void ruleForTheSeedIsNamedWithoutAnyPeer() throws Exception {
+        Config config = FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--seed=172.16.165.244"), Map.of());
+        onAHost(() -> {
+            run("iptables -A INPUT -s 172.16.0.0/12 -p udp -j DROP");
+            run("iptables -A FORWARD -d 169.254.169.254 -j DROP");
+            pass(LINKS, new PeerView(List.of(), List.of()));
+            watch = new HostWatch(kernel, LINKS, Carriers.PLAIN, config);
+            assertThat(check(true)).singleElement().asString().contains("drops gossip (port 5114) from other hosts");
+        });
+    }
+
+    @Test
+    void ruleForOneAddressGetsNoCommand() throws Exception {
+        onAHost(() -> {
+            pass(WITH_BRIDGE, B_AND_C);
+            run("iptables -A FORWARD -d 10.42.1.5 -j DROP");
+            assertThat(watch.check(result.dump(), result.hops(), PathFacts.NONE, true))
+                    .singleElement()
+                    .returns("", Problem::command);
+        });
+    }
+
+    @Test
     void refusedRouteDoesNotHideOtherProblems() throws Exception {
         onAHost(() -> {
             run("ip route add 10.42.2.0/24 dev far proto static");

@@ -198,7 +198,9 @@ public final class Firewall {
                     ? Optional.empty()
                     : Optional.of(rule(base, drop.get(), walk.place(), packet, Optional.empty(), passesReplies));
         }
-        for (Ip address : walk.destinations().stream().limit(MAX_DESTINATIONS).toList()) {
+        // Without a peer, the destination stands for any address, so a rule for a single one says nothing.
+        int most = packet.destination().length() == 0 ? 0 : MAX_DESTINATIONS;
+        for (Ip address : walk.destinations().stream().limit(most).toList()) {
             FirewallWalk single = new FirewallWalk(
                     rules, base, packet.to(Prefix.of(address, address.family().bits())));
             Optional<Rule> found = single.drop();
