@@ -59,7 +59,7 @@ def explain(pair: Pair, named: str, cut_off: bool = True) -> str:
         found = findings(pair)
         run(pair, found, done)
         left = [one for one in found if one["severity"] == "error"]
-        return bool(left) and all(not one["command"] and named in one["text"] + one["advice"] for one in left)
+        return bool(left) and all(not one["command"] and "ask again" not in one["advice"] and named in one["text"] + one["advice"] for one in left)
 
     expect(f"no error without a command names '{named}'", pair, explained)
     if cut_off and pair.workloads_talk():

@@ -1,7 +1,5 @@
 package io.onlink.docs;
 
-import java.util.TreeMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.onlink.core.status.Code;
@@ -10,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -25,8 +25,9 @@ class AdviceTest {
             Pattern.compile("\\.run\\([^)]|'(onlink (un)?set |onlink invite|modprobe|sysctl)|Problem\\.invite");
 
     /** A line with a text that has the beginning of a command that changes routes, the firewall or a sysctl. */
-    private static final Pattern FIX = Pattern.compile("(?m)^[^*\n]*\"[^\"\n]*(ip route (add|del|replace|flush)| rule add "
-            + "|sysctl -w|nft (add|insert)|\"nft \"|\"ip6tables|iptables -[AI%]|ufw (route|prepend|allow)|firewall-cmd -).*");
+    private static final Pattern FIX = Pattern.compile(
+            "(?m)^[^*\n]*\"[^\"\n]*(ip route (add|del|replace|flush)| rule add "
+                    + "|sysctl -w|nft (add|insert)|\"nft \"|\"ip6tables|iptables -[AI%]|ufw (route|prepend|allow)|firewall-cmd -).*");
 
     /** These files name such commands only to report what Onlink itself has done. */
     private static final Set<String> REPORTS = Set.of("Change", "Cleanup", "Workloads");

@@ -146,7 +146,15 @@ final class FirewallAdvice {
     }
 
     private String inWords() {
-        if (new FirewallFix(rule, facts).isOnUnderlay()) {
+        FirewallFix fix = new FirewallFix(rule, facts);
+        if (fix.waits()) {
+            return "first mend the earlier rule of this chain, and then ask again";
+        }
+        if (rule.owner() == Owner.FIREWALLD && fix.isFromUsersBridge()) {
+            return "put " + facts.workloads() + " into a zone that forwards its packets. The zone trusted does, but it"
+                    + " also opens all ports of this host to that link";
+        }
+        if (fix.isOnUnderlay()) {
             return "accept packets between the mesh's subnets on " + link + ", or run 'onlink set direct=off'";
         }
         if (rule.way() == Way.SUBNET_SOURCE

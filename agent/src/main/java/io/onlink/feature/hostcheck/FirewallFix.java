@@ -29,8 +29,30 @@ record FirewallFix(BlockingRule rule, HostFacts facts) {
         }
     }
 
-    /** Returns no command if a person has to decide. A rule for a single address is probably intended. */
+    /** Returns no command if a person has to decide, or if another command must run first. */
     List<String> commands() {
+        return waits() ? List.of() : proven();
+    }
+
+    /** iptables knows a rule only by its number, which a command for an earlier rule of the chain changes. */
+    boolean waits() {
+        return rule.owner() == Owner.IPTABLES
+                && !isLocal()
+                && !proven().isEmpty()
+                && facts.firewall().stream()
+                        .filter(other -> other.base().equals(rule.base()))
+                        .filter(other -> other.place().number() > 0
+                                && other.place().number() < rule.place().number())
+                        .anyMatch(
+                                other -> !new FirewallFix(other, facts).proven().isEmpty());
+    }
+
+    private boolean isLocal() {
+        return rule.place().hook() == NftUapi.NF_INET_LOCAL_IN || rule.place().hook() == NftUapi.NF_INET_LOCAL_OUT;
+    }
+
+    /** A rule for a single address is probably intended. */
+    private List<String> proven() {
         if (rule.destination().isPresent() || isOnUnderlay()) {
             return List.of();
         }
@@ -69,18 +91,20 @@ record FirewallFix(BlockingRule rule, HostFacts facts) {
                 && !rule.way().isForwarded()
                 && !isMeshLink()
                 && !List.of(facts.underlay(), facts.bridge()).contains(rule.link());
-        String workloads = facts.workloads();
-        if (ownRule || otherZone) {
+        if (ownRule || otherZone || rule.inZoneOfSource()) {
             return List.of();
-        } else if (rule.way() != Way.FROM_SUBNET || workloads.isEmpty() || workloads.equals(facts.bridge())) {
+        } else if (!isFromUsersBridge()) {
             return List.of(OPEN);
-        } else if (ufw) {
-            return List.of(forMeshLinks("ufw route allow in on " + Problem.word(workloads) + " out on $link"));
         }
-        return workloads.equals(facts.underlay())
-                ? List.of()
-                : List.of("firewall-cmd --permanent --zone=trusted --change-interface=" + Problem.word(workloads)
-                        + " && firewall-cmd --reload");
+        String allow = "ufw route allow in on " + Problem.word(facts.workloads()) + " out on $link";
+        return ufw ? List.of(forMeshLinks(allow)) : List.of();
+    }
+
+    /** Onlink's openings cover only its own bridge. */
+    boolean isFromUsersBridge() {
+        return rule.way() == Way.FROM_SUBNET
+                && !facts.workloads().isEmpty()
+                && !facts.workloads().equals(facts.bridge());
     }
 
     private List<String> rules() {
@@ -125,7 +149,10 @@ record FirewallFix(BlockingRule rule, HostFacts facts) {
     private List<String> forwarded() {
         int hook = rule.place().hook();
         boolean arrives = rule.way().arrives();
-        if (hook == NftUapi.NF_INET_POST_ROUTING && arrives) {
+        // An exception before a jump would also skip the other restrictions in that chain.
+        boolean behindJump =
+                !rule.chain().equals(rule.base()) && rule.way() != Way.SUBNET_SOURCE && !isInDockersChain();
+        if (behindJump || (hook == NftUapi.NF_INET_POST_ROUTING && arrives)) {
             return List.of();
         } else if (hook == NftUapi.NF_INET_PRE_ROUTING && !arrives) {
             String source = (rule.own().family() == Family.IPV4 ? "ip" : "ip6") + " saddr " + rule.own();
@@ -182,8 +209,7 @@ record FirewallFix(BlockingRule rule, HostFacts facts) {
      */
     private List<String> accept(List<Packets> all) {
         Place place = rule.place();
-        boolean local = place.hook() == NftUapi.NF_INET_LOCAL_IN || place.hook() == NftUapi.NF_INET_LOCAL_OUT;
-        boolean first = local || place.number() == 1 || isInDockersChain();
+        boolean first = isLocal() || place.number() == 1 || isInDockersChain();
         boolean last = !first && place.handle() == 0;
         List<String> base =
                 Stream.of(rule.base().split(" ", -1)).map(Problem::word).toList();

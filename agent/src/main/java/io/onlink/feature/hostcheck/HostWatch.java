@@ -1,13 +1,12 @@
 package io.onlink.feature.hostcheck;
 
-import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.state.PeerCacheFile;
-import io.onlink.base.inet.Ip;
-import io.onlink.base.config.Seed;
 import io.onlink.base.config.Config;
+import io.onlink.base.config.Seed;
 import io.onlink.base.inet.Family;
+import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
+import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Hop;
@@ -16,6 +15,7 @@ import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.route.plan.TunnelSettings;
 import io.onlink.core.route.plan.Way;
+import io.onlink.core.state.PeerCacheFile;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.firewall.BlockingRule;
@@ -332,8 +332,10 @@ public final class HostWatch {
     /** Returns the last peers and the seeds. What drops their packets may be the reason why this host has no peers. */
     private List<Ipv4> expected() {
         if (expected == null) {
-            Stream<Ipv4> last = PeerCacheFile.readIfAllowed(config.stateDir()).stream().map(Advertisement::nodeIp);
-            Stream<Ipv4> seeds = config.seeds().stream().map(Seed::host).filter(Ip::isMeant).map(Ipv4::parse);
+            Stream<Ipv4> last =
+                    PeerCacheFile.readIfAllowed(config.stateDir()).stream().map(Advertisement::nodeIp);
+            Stream<Ipv4> seeds =
+                    config.seeds().stream().map(Seed::host).filter(Ip::isMeant).map(Ipv4::parse);
             expected = Stream.concat(last, seeds)
                     .filter(host -> !host.equals(settings.nodeIp()) && !host.isLoopback())
                     .distinct()

@@ -114,7 +114,7 @@ class HostCheckTest {
         Place place = new Place(hook, handle, (int) handle, handle == 0);
         Prefix own = Prefix.parse("10.42.1.0/24");
         return new BlockingRule(
-                owner, base, chain, handle, place, way, link, outer, false, own, destination, passesReplies);
+                owner, base, chain, handle, place, way, link, outer, false, own, destination, passesReplies, false);
     }
 
     @Test
@@ -174,7 +174,9 @@ class HostCheckTest {
                 .singleElement()
                 .returns(true, Problem::isNote)
                 .returns("", Problem::command)
-                .returns("unless that is intended, exempt these packets from the chain ip filter ufw-user-input, with ufw", Problem::advice);
+                .returns(
+                        "unless that is intended, exempt these packets from the chain ip filter ufw-user-input, with ufw",
+                        Problem::advice);
     }
 
     /** Probes and gossip in both directions keep the connections open, and packets with another source arrive. */

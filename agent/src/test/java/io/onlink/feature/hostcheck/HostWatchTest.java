@@ -212,6 +212,33 @@ class HostWatchTest {
         });
     }
 
+    /** Each host restricts its workloads in some rule, and has a later rule or policy that drops the mesh. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            -A FORWARD -j NFLOG; -P FORWARD DROP                                                     | iptables -A FORWARD -i $link
+            -N DOCKER-USER; -A FORWARD -j DOCKER-USER; -P FORWARD DROP                               | iptables -I DOCKER-USER -i $link
+            -N DOCKER-USER; -A FORWARD -j DOCKER-USER; -A DOCKER-USER -d 192.0.2.1 -j DROP; -P FORWARD DROP | iptables -A FORWARD -i $link
+            -A FORWARD -d 192.0.2.1 -j DROP; -A FORWARD -i tunl1 -j DROP; -A FORWARD -j DROP         | iptables -I FORWARD 2 -i $link
+            -N OWN; -A FORWARD -j OWN; -A OWN -d 192.0.2.1 -j DROP; -A OWN -j DROP                   | ''
+            -N DOCKER-USER; -A FORWARD -j DOCKER-USER; -A DOCKER-USER -j DROP                        | ''
+            """)
+    void noCommandOverridesARestriction(String rules, String first) throws Exception {
+        Config config = FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--forward-rules=false"), Map.of());
+        onAHost(() -> {
+            pass(WITH_BRIDGE, B_AND_C);
+            for (String rule : rules.split("; ", -1)) {
+                run("iptables " + rule);
+            }
+            List<Problem> found = new HostWatch(kernel, WITH_BRIDGE, Carriers.PLAIN, config)
+                    .check(result.dump(), result.hops(), PathFacts.NONE, true);
+            assertThat(found).isNotEmpty();
+            assertThat(found.stream()
+                            .map(problem -> problem.command().replaceFirst(".*?; do (.*?) -j ACCEPT.*", "$1"))
+                            .collect(Collectors.joining()))
+                    .isEqualTo(first);
+        });
+    }
+
     @Test
     void ruleForOneAddressGetsNoCommand() throws Exception {
         onAHost(() -> {

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param own their prefix on this host
  * @param destination the only address for which it drops them, if it is not the whole subnet
  * @param passesReplies whether it accepts these packets once connection tracking has seen both directions
+ * @param inZoneOfSource whether firewalld has chosen the rule's zone by their source
  */
 public record BlockingRule(
         Owner owner,
@@ -34,7 +35,8 @@ public record BlockingRule(
         boolean answers,
         Prefix own,
         Optional<Ip> destination,
-        boolean passesReplies) {
+        boolean passesReplies,
+        boolean inZoneOfSource) {
     /** Whether it is the policy of iptables' FORWARD chain, which the setting {@code forward-rules} overcomes. */
     public boolean isForwardPolicy() {
         return handle == 0 && base.matches("ip6? filter FORWARD");

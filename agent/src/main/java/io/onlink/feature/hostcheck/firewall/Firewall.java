@@ -214,12 +214,8 @@ public final class Firewall {
     }
 
     private BlockingRule rule(
-            BaseChain base,
-            Rule rule,
-            Place place,
-            MeshPacket packet,
-            Optional<Ip> destination,
-            boolean passesReplies) {
+            BaseChain base, Rule rule, Place place, MeshPacket packet, Optional<Ip> destination, boolean passesReplies)
+            throws NetlinkException {
         boolean gossip = packet.way() == Way.GOSSIP_IN || packet.way() == Way.GOSSIP_OUT;
         return new BlockingRule(
                 owner(base, rule),
@@ -235,11 +231,21 @@ public final class Firewall {
                 packet.ports().answer(),
                 packet.own(),
                 destination,
-                passesReplies);
+                passesReplies,
+                dependsOnSource(base, rule, packet));
+    }
+
+    /** firewalld chooses a zone by the source before it looks at the link. */
+    private boolean dependsOnSource(BaseChain base, Rule rule, MeshPacket packet) throws NetlinkException {
+        return owner(base, rule) == Owner.FIREWALLD
+                && new FirewallWalk(rules, base, packet.fromStranger())
+                        .drop()
+                        .filter(other -> other.chain.equals(rule.chain))
+                        .isEmpty();
     }
 
     /** ufw and Docker share their tables with the user. Each answers for its own chains, and for the policy. */
-    private Owner owner(BaseChain base, Rule rule) {
+    private Owner owner(BaseChain base, Rule rule) throws NetlinkException {
         Table table = base.name().table();
         Predicate<String> isOf = prefix -> rule.handle == 0
                 ? rules.hasChain(table, prefix)
@@ -253,9 +259,11 @@ public final class Firewall {
         if (table.name().equals("docker-bridges")) {
             return Owner.DOCKER_NFTABLES;
         }
+        // A new rule comes first in this chain, so it would override the user's own restrictions there.
+        Name user = new Name(table, "DOCKER-USER");
         if (base.translates()
                 ? rules.hasChain(table, "DOCKER")
-                : isOf.test("DOCKER") && rules.hasChain(table, "DOCKER-USER")) {
+                : isOf.test("DOCKER") && rules.hasChain(table, user.name()) && !rules.mayDrop(user)) {
             return Owner.DOCKER;
         }
         boolean hasIptablesName =

@@ -26,7 +26,7 @@ final class FirewallRules {
     private static final int MAX_RULES = 10_000;
 
     /** iptables writes none of these expressions, and cannot list a table that has one. */
-    private static final Set<String> ONLY_OF_NFT = Set.of("ct", "lookup", "reject", "log", "masq", "nat");
+    private static final Set<String> ONLY_OF_NFT = Set.of("ct", "lookup", "reject", "masq", "nat");
 
     private final Set<Table> writtenByNft = new HashSet<>();
     private final List<BaseChain> baseChains = new ArrayList<>();
@@ -114,6 +114,23 @@ final class FirewallRules {
 
     boolean isWrittenByNft(Table table) {
         return writtenByNft.contains(table);
+    }
+
+    /** Returns whether the chain has a rule that can do more than to accept a packet, or to return. */
+    boolean mayDrop(Name chain) throws NetlinkException {
+        for (Rule rule : rules(chain)) {
+            for (AttributeReader list = rule.expressions(); list.next(); ) {
+                FirewallExpression e = FirewallExpression.decode(list.nest());
+                FirewallVerdict verdict = e.name.equals("immediate") ? e.verdict(NftUapi.NFTA_IMMEDIATE_DATA) : null;
+                if (e.name.equals("target")
+                        || (verdict != null
+                                && verdict.code() != NftUapi.NF_ACCEPT
+                                && verdict.code() != NftUapi.NFT_RETURN)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private boolean isTooLarge(Table table) {

@@ -155,6 +155,12 @@ record MeshPacket(
         return new MeshPacket(way, protocol, Ports.to(EPHEMERAL), input, output, source, destination, heard, state);
     }
 
+    /** Returns the same packet from an address that no host has (RFC 5737, RFC 3849). */
+    MeshPacket fromStranger() {
+        Prefix other = Prefix.parse(family() == Family.IPV4 ? "203.0.113.255/32" : "2001:db8::ffff/128");
+        return new MeshPacket(way, protocol, ports, input, output, other, destination, heard, state);
+    }
+
     MeshPacket with(State other) {
         return new MeshPacket(way, protocol, ports, input, output, source, destination, heard, other);
     }
