@@ -9,7 +9,10 @@ import io.onlink.linux.model.Failure;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +34,9 @@ public final class ConvergenceTimer {
 
     /** Changes that the kernel refused in the last pass, with the time of the news behind them, if any. */
     private Map<Notification, OptionalLong> refused = Map.of();
+
+    /** The last pass had routes to these tunnel addresses only to probe lost hosts. They are no joins or leaves. */
+    private Set<Prefix> probeRoutes = Set.of();
 
     private record Notification(Prefix dst, boolean added) {
         String kind() {
@@ -70,15 +76,22 @@ public final class ConvergenceTimer {
             pendingSince = since;
         } else {
             pendingSince = OptionalLong.empty();
+            Set<Prefix> probed = result.view().absent().stream()
+                    .flatMap(peer -> peer.subnets().stream())
+                    .collect(Collectors.toSet());
+            Predicate<Notification> carriesTraffic = one -> !(one.added ? probed : probeRoutes).contains(one.dst);
             notifications(result.applied().stream())
+                    .filter(carriesTraffic)
                     .forEach(one -> refused.getOrDefault(one, since).ifPresent(at -> await(one, at)));
             Map<Notification, OptionalLong> stillRefused = new HashMap<>();
             notifications(result.failures().stream()
                             .filter(failure -> !failure.foreign())
                             .map(Failure::change))
+                    .filter(carriesTraffic)
                     .limit(MAX_NOTIFICATIONS)
                     .forEach(one -> stillRefused.put(one, refused.getOrDefault(one, since)));
             refused = stillRefused;
+            probeRoutes = probed;
         }
         early.clear();
     }

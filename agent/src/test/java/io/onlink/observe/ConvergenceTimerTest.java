@@ -215,4 +215,27 @@ class ConvergenceTimerTest {
         convergence.notified(OF_B, true, 3 * SECOND);
         assertThat(seen).containsExactly("join " + 2 * SECOND);
     }
+
+    /** The route to the tunnel address of a lost host only serves the probes that notice its return. */
+    @Test
+    void probeRouteOfALostHostIsNoJoinAndNoLeave() throws InterruptedException {
+        Prefix probeRoute = Prefix.parse("10.42.2.0/32");
+        long boot = Claims.one("b 172.16.165.244 10.42.2.0/24").boot();
+        peersAreThere();
+        driven.events.gossip(Claims.alive("c 172.16.168.113 10.42.3.0/24"), 2 * SECOND, 2 * SECOND);
+        step(1);
+        driven.events.answered(new NodeName("b"), boot, Reachability.TUNNEL);
+        step(5);
+        driven.events.answered(new NodeName("b"), boot, Reachability.NO_ANSWER);
+        step(1);
+        assertThat(driven.kernel.toString()).contains(probeRoute + " via");
+        convergence.notified(probeRoute, true, 8 * SECOND);
+        assertThat(seen).isEmpty();
+
+        driven.events.gossip(Claims.alive(B_AND_C), 9 * SECOND, 9 * SECOND);
+        step(1);
+        convergence.notified(probeRoute, false, 9 * SECOND + 1);
+        convergence.notified(OF_B, true, 9 * SECOND + 2);
+        assertThat(seen).containsExactly("join 2");
+    }
 }
