@@ -7,9 +7,6 @@ import io.onlink.observe.metrics.Readings;
 
 /** The metrics of probes and paths. */
 public final class PathMetrics {
-    /** The alert OnlinkPathLossy begins above this share of lost probes. */
-    private static final double NOTABLE_LOSS = 0.2;
-
     private PathMetrics() {}
 
     public static void measure(Prober.Counts counts, Readings to) {
@@ -22,7 +19,7 @@ public final class PathMetrics {
     public static void measure(PathStatus path, Readings to) {
         to.add(Metric.PATHS, 1, path.verdict().label());
         String peer = path.peer().text();
-        if (!to.shows(peer, path.severity() > 1 || path.loss() > NOTABLE_LOSS)) {
+        if (!to.shows(peer, path.severity() > 1)) {
             return;
         }
         if (path.up() || path.down()) {

@@ -14,8 +14,8 @@ final class LossWindow {
     private static final int SILENT_AFTER_LOSS = 7;
     private static final int SILENT_IF_LOSSY = 9;
 
-    /** Share of lost probes from which a path is called lossy. */
-    private static final double LOSSY = 0.3;
+    /** A path is lossy above this share of lost probes. The alert OnlinkPathLossy has the same threshold. */
+    private static final double LOSSY = 0.2;
 
     private final Results all = new Results();
 
@@ -71,7 +71,7 @@ final class LossWindow {
     }
 
     boolean isLossy() {
-        return all.count >= SIZE / 2 && all.share() >= LOSSY;
+        return all.count >= SIZE / 2 && all.share() > LOSSY;
     }
 
     /** Such as "3 of the last 20". */
