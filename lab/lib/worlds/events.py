@@ -500,8 +500,8 @@ class Twin(Event):
         twin.stop(signal.SIGKILL)
         for machine in network.router, *(one.net for one in mesh.live()):
             machine.ip(f"neigh flush to {address}")
-        # docs/internals/failures.md: the error ends 50 s after gossip has given up on the twin.
-        expect(mesh, "the error ends", lambda: "the same address" not in first_error(), 75)
+        # docs/internals/failures.md: the error ends three minutes after gossip has given up on the twin.
+        expect(mesh, "the error ends", lambda: "the same address" not in first_error(), 205)
 
 
 # ---- Other programs on a host

@@ -31,8 +31,8 @@ public final class SharedAddresses implements Subsystem {
     /** Gossip gives up on a dead agent in much less time. */
     private static final Duration TOGETHER = Duration.ofSeconds(30);
 
-    /** The error ends when one of the agents has been silent for this long. */
-    private static final Duration RECENT = Duration.ofSeconds(50);
+    /** The error ends when one agent has been silent for this long. An ARP entry can hide it for over a minute. */
+    private static final Duration RECENT = Duration.ofMinutes(3);
 
     private static final Duration MEMORY = Duration.ofMinutes(10);
 

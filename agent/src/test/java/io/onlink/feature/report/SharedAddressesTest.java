@@ -68,10 +68,17 @@ class SharedAddressesTest {
     }
 
     @Test
+    void problemLastsWhileAnArpEntryHidesOneHost() {
+        alternate();
+        hear(230, D, "");
+        assertThat(at(230)).isNotEmpty();
+    }
+
+    @Test
     void problemEndsAfterOneHostIsOff() {
         alternate();
-        assertThat(at(189)).isNotEmpty();
-        assertThat(at(191)).isEmpty();
+        assertThat(at(319)).isNotEmpty();
+        assertThat(at(321)).isEmpty();
     }
 
     @Test
