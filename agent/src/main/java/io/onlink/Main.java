@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 public final class Main {
     private static final String BUG = "this is a bug in Onlink, please report it; this host's routes stay as they are";
 
+    private static final String NO_THREAD = "cannot start a thread, because a limit on tasks or memory is reached;"
+            + " raise TasksMax of the service, the PID limit of the container, or 'ulimit -u'";
+
     private Main() {}
 
     /** Not a field: commands such as {@code status} log nothing, and start faster without the logging library. */
@@ -33,14 +36,25 @@ public final class Main {
         System.exit(run(new OnlinkCommand(Main::agent), args));
     }
 
-    /** An unexpected exception is logged with its stack trace and ends the command with status 70. */
     private static int run(OnlinkCommand command, String[] args) {
         try {
             return command.run(args, System.getenv());
         } catch (RuntimeException | Error e) {
-            log().error(BUG, e);
-            return ExitException.FAULT;
+            return report("", e);
         }
+    }
+
+    /** Logs a fault that nothing has handled, and returns the exit status. A limit of the host is no bug. */
+    private static int report(String place, Throwable fault) {
+        for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+            if (cause instanceof OutOfMemoryError
+                    && String.valueOf(cause.getMessage()).contains("native thread")) {
+                log().error(NO_THREAD);
+                return ExitException.UNAVAILABLE;
+            }
+        }
+        log().error("{}{}", place, BUG, fault);
+        return ExitException.FAULT;
     }
 
     private static int agent(Config config) {
@@ -50,7 +64,7 @@ public final class Main {
     }
 
     /**
-     * Ends the process with status 70 when a thread or one of its tasks throws, so that the service manager restarts it.
+     * Ends the process when a thread or one of its tasks throws, so that the service manager restarts it.
      * Nothing is closed or announced, so routes stay here and on the peers.
      */
     public static void exitOnError() {
@@ -59,11 +73,12 @@ public final class Main {
 
     /** Synchronized, so that a second fault cannot end the process before the first is in the log. */
     private static synchronized void exit(Thread thread, Throwable fault) {
+        int status = ExitException.FAULT;
         try {
-            log().error("thread {} failed: {}", thread.getName(), BUG, fault);
+            status = report("thread " + thread.getName() + " failed: ", fault);
             Logging.end();
         } finally { // logging may be broken too
-            Runtime.getRuntime().halt(ExitException.FAULT);
+            Runtime.getRuntime().halt(status);
         }
     }
 

@@ -33,6 +33,8 @@ class FatalErrorsTest {
             if (args[0].equals("onlink-log")) {
                 failNextLogLine();
                 LoggerFactory.getLogger(Faulty.class).info("a line");
+            } else if (args[0].equals("onlink-starter")) {
+                new Worker(args[0]).execute(FatalErrorsTest::reachTaskLimit);
             } else {
                 new Worker(args[0]).execute(FatalErrorsTest::throwException);
             }
@@ -57,6 +59,22 @@ class FatalErrorsTest {
 
     private static void throwError() {
         throw new NoClassDefFoundError("thrown by the test");
+    }
+
+    /** Throws what HotSpot throws if {@code pthread_create} fails, inside the exception of a library. */
+    private static void reachTaskLimit() {
+        throw new IllegalStateException(new OutOfMemoryError(
+                "unable to create native thread: possibly out of memory or process/resource limits reached"));
+    }
+
+    @Test
+    void limitOfTasksIsNamedAndIsNoBug() throws Exception {
+        Process process = new ProcessBuilder(Netns.java(Faulty.class, "onlink-starter"))
+                .redirectErrorStream(true)
+                .start();
+        String log = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).isEqualTo(69);
+        assertThat(log).contains("cannot start a thread", "TasksMax").doesNotContain("bug", "\tat ");
     }
 
     @ParameterizedTest
