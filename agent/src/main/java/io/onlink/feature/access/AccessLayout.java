@@ -59,6 +59,10 @@ final class AccessLayout {
     private static final int ECHO6 = 128;
     private static final List<Integer> NEIGHBOUR_DISCOVERY = List.of(135, 136);
 
+    // RFC 9293 section 3.1 defines the header of TCP.
+    private static final int TCP_FLAGS_OFFSET = 13;
+    private static final String SYN = "02";
+
     private static final NftExpression PROTOCOL = NftExpression.loadMeta(NftUapi.NFT_META_L4PROTO);
 
     /** The rule that tells the mode enforce from the mode count. */
@@ -259,6 +263,16 @@ final class AccessLayout {
     private void deny() {
         // The log leaves out invalid packets and stray packets for the relay, because no rule should allow them.
         add(DENY, ANY.tracked(NftUapi.NFT_CT_STATE, NftUapi.NF_CT_STATE_INVALID).then(goTo(VERDICT)));
+        // A segment without SYN and without a tracked connection may be a server's late reply to an ephemeral port.
+        // The segments of an established connection are logged, because enforce would cut that connection.
+        add(
+                DENY,
+                protocol(ANY.tracked(NftUapi.NFT_CT_STATE, NftUapi.NF_CT_STATE_NEW), Protocol.TCP, Family.IPV4)
+                        .then(
+                                NftExpression.loadTransport(TCP_FLAGS_OFFSET, 1),
+                                NftExpression.mask(SYN),
+                                NftExpression.compareU8(Comparison.EQ, 0),
+                                goTo(VERDICT)));
         policy.tunnelAddress(Family.IPV4)
                 .ifPresent(address -> add(
                         DENY,

@@ -249,6 +249,23 @@ class AccessPacketsTest {
         });
     }
 
+    /** Docker deletes the tracked connections of a container that stops, while the server still sends. */
+    @Test
+    void lateSegmentFromAServerAsksForNoRule() throws Exception {
+        Namespace.inside(() -> {
+            try (Outside web = web();
+                    ServerSocket there = web.there(() -> new ServerSocket(80));
+                    Socket outgoing = new Socket("10.42.2.2", 80);
+                    Socket answering = there.accept()) {
+                Policies.install(config("allow=none"), PEERS);
+                answering.getOutputStream().write(1);
+                awaitDenied(1);
+                assertThat(outgoing.getInputStream().available()).isZero();
+                assertThat(DenialLog.read().flows()).isEmpty();
+            }
+        });
+    }
+
     @Test
     void pathMtuDiscoveryNeedsNoRule() throws Exception {
         Namespace.inside(() -> {
