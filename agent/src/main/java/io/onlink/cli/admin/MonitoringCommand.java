@@ -91,7 +91,7 @@ public final class MonitoringCommand {
                 .println(name.map(host -> "Keep " + host + " pointed at members of the mesh.")
                         .orElse("If this host leaves the mesh or changes its address, write the directory again."));
         call.out().println(notifications.summary());
-        Optional<String> compose = Compose.command();
+        Optional<Compose> compose = Compose.find();
         if (call.isInImage()) {
             call.out()
                     .println("Copy the directory to the host, and start its compose.yaml there as the project "
@@ -100,10 +100,9 @@ public final class MonitoringCommand {
             call.out().println("No program on this host can start the directory; " + Compose.MISSING + ".");
         } else {
             call.out().println("Start it with this command, then open http://127.0.0.1:3000:");
-            call.out()
-                    .println("    " + compose.get() + " -p " + PROJECT + " -f "
-                            + Problem.word(directory.resolve("compose.yaml").toString()) + " up -d"
-                            + (different.isEmpty() ? "" : " --force-recreate --remove-orphans"));
+            String project = "-p " + PROJECT + " -f "
+                    + Problem.word(directory.resolve("compose.yaml").toString());
+            call.out().println("    " + compose.get().up(project, !different.isEmpty()));
         }
         return call.written(0);
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,10 +47,21 @@ class ComposeTest {
         Map<String, Programs.Result> answers = Stream.of(installed.split(" ", -1))
                 .map(PROGRAMS::get)
                 .collect(Collectors.toMap(one -> one.get(0), one -> new Programs.Result(0, one.get(1))));
-        assertThat(Compose.command(
+        assertThat(Compose.find(
                                 line -> answers.getOrDefault(line, new Programs.Result(127, "")),
                                 program -> answers.containsKey("command -v " + program))
+                        .map(found -> found.preparation() + found.program())
                         .orElse("none"))
                 .matches(command);
+    }
+
+    /** With a current Docker, docker-compose 1.29 cannot recreate a container. */
+    @Test
+    void changedProjectIsTakenDownBeforeItStarts() {
+        Compose compose = new Compose("prepare; ", "HOST=h docker-compose");
+        assertThat(compose.up("-p m", false)).isEqualTo("prepare; HOST=h docker-compose -p m up -d");
+        assertThat(compose.up("-p m", true))
+                .isEqualTo("prepare; HOST=h docker-compose -p m down --remove-orphans;"
+                        + " HOST=h docker-compose -p m up -d");
     }
 }
