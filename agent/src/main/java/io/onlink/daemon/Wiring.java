@@ -200,7 +200,14 @@ final class Wiring {
 
         NftTable fastPathRules = fastPath.map(FastPath::rules).orElse(NftTable.EMPTY);
         Workloads workloads = core.add(new Workloads(
-                config, links, carriers, fastPathRules, startup.original(), events::pathsChanged, history));
+                config,
+                links,
+                carriers,
+                fastPathRules,
+                startup.original(),
+                ListFile.ports(disk),
+                events::pathsChanged,
+                history));
         core.add(new LanReport(config, history));
         core.add(new NeighbourCheck());
         HostChecks checks = core.add(

@@ -128,6 +128,11 @@ public final class ListFile<T> {
         return new ListFile<>(state, StateFile.REACHED, line -> line);
     }
 
+    /** Reads the file {@code ports}: the links that were last seen as ports of the workloads' bridge. */
+    public static ListFile<String> ports(StateDirectory state) {
+        return new ListFile<>(state, StateFile.PORTS, line -> line);
+    }
+
     /** Returns the current list and a callback that saves a new one, for code that does no file I/O itself. */
     public Stored<T> stored() {
         return new Stored<>(last, this::keep);

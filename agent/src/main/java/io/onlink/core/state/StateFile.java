@@ -89,6 +89,10 @@ public enum StateFile {
     REACHED(
             "a line for each peer that has answered without a relay: name, node IP",
             "after a restart, no relay replaces a path that is broken by then"),
+    PORTS(
+            "a line for each port of the bridge: its interface index, that of the bridge, the boot ID"
+                    + " and the network namespace",
+            "after a restart, the status does not name the ports that a deleted bridge has left behind"),
     HISTORY(
             "a line for each of the last 256 changes: number, time, kind, peer, text, and the keys and values of the details, each URL-encoded",
             "after a restart, 'onlink history' lacks the latest changes");

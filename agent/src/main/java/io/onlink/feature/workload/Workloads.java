@@ -13,9 +13,8 @@ import io.onlink.core.route.Protection;
 import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.TunnelSettings;
-import io.onlink.core.status.Code;
+import io.onlink.core.state.ListFile;
 import io.onlink.core.status.NodeStatus;
-import io.onlink.core.status.Problem;
 import io.onlink.extension.Subsystem;
 import io.onlink.extension.original.Notes;
 import io.onlink.feature.workload.nft.NatTable;
@@ -24,8 +23,6 @@ import io.onlink.linux.model.Change;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.model.Link;
 import io.onlink.linux.nft.NftTable;
-import io.onlink.linux.rtnetlink.BridgePort;
-import io.onlink.linux.rtnetlink.LinuxKernel;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import io.onlink.observe.history.ProblemLog;
@@ -39,7 +36,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +66,7 @@ public final class Workloads implements Subsystem {
     private final NetworkSetup setup;
     private final Transit transit;
     private final ProblemLog problems;
+    private final Optional<DetachedPorts> ports;
 
     private final AtomicBoolean news = new AtomicBoolean();
 
@@ -81,9 +78,6 @@ public final class Workloads implements Subsystem {
     private volatile @Nullable PassReport lastPass;
     private volatile @Nullable WorkloadPage page;
     private volatile @Nullable NetworkCheck bridge;
-
-    /** These links were ports of the bridge when another program deleted it. Its successor lacks them. */
-    private final Set<String> formerPorts = new ConcurrentSkipListSet<>();
 
     /** Used only by the job's thread. */
     private long nextCheck;
@@ -103,6 +97,7 @@ public final class Workloads implements Subsystem {
             Carriers carriers,
             NftTable moreNatRules,
             Notes notes,
+            ListFile<String> storedPorts,
             Runnable mtuChanged,
             History history) {
         this.encryptsAllPairs = config.encryptsAllPairs(links.nodeIp());
@@ -117,6 +112,7 @@ public final class Workloads implements Subsystem {
         this.setup = new NetworkSetup(config, links, moreNatRules, notes, () -> natRestored(history));
         this.transit = new Transit(config, subnets);
         this.problems = new ProblemLog(history);
+        this.ports = config.bridge().map(name -> new DetachedPorts(name, storedPorts));
     }
 
     /** Returns the filter that must be in place before a pass turns forwarding on. */
@@ -169,7 +165,6 @@ public final class Workloads implements Subsystem {
         if (result != null && result.workloadMtu() > 0 && !report.repeats(lastPass)) {
             lastPass = report;
             noteNewRoutes(result);
-            noteNewBridge(result);
             notePairs(result.view().peers());
             news.set(true);
             // The first routes come first.
@@ -202,43 +197,6 @@ public final class Workloads implements Subsystem {
         }
     }
 
-    private void noteNewBridge(ReconcileResult result) {
-        NetworkCheck before = bridge;
-        if (before != null
-                && result.applied().stream()
-                        .anyMatch(change -> change instanceof Change.CreateLink link
-                                && link.name().equals(before.network().bridge()))) {
-            before.ports().forEach(port -> formerPorts.add(port.name()));
-        }
-    }
-
-    /** Returns the error for the former ports that still exist, and are not attached again. */
-    private Optional<Problem> detachedPorts() {
-        if (formerPorts.isEmpty()) {
-            return Optional.empty();
-        }
-        String name = config.bridge().orElseThrow();
-        try (LinuxKernel linux = LinuxKernel.open(config.tunnel())) {
-            BridgePort.of(name).forEach(port -> formerPorts.remove(port.name()));
-            for (String port : List.copyOf(formerPorts)) {
-                if (linux.index(port).isEmpty()) {
-                    formerPorts.remove(port);
-                }
-            }
-        } catch (KernelException e) {
-            return Optional.of(Code.WORKLOAD.note(e.text()));
-        }
-        List<String> ports = formerPorts.stream().map(Problem::word).toList();
-        return Optional.of(Code.WORKLOAD
-                        .error("another program has deleted " + name + ", and the new bridge lacks its ports "
-                                + Problem.some(ports))
-                        .run(
-                                "to attach them again",
-                                "for port in " + String.join(" ", ports) + "; do ip link set $port master "
-                                        + Problem.word(name) + "; done"))
-                .filter(any -> !ports.isEmpty());
-    }
-
     private void maintain() {
         transit.update();
         WorkloadPage before = page;
@@ -249,6 +207,7 @@ public final class Workloads implements Subsystem {
         boolean known = isNew
                 || mtu.hasExpired(result.workloadMtu(), System.nanoTime())
                 || setup.waitsForRoot()
+                || ports.flatMap(DetachedPorts::problem).isPresent()
                 || before == null
                 || !before.setup().problems().isEmpty()
                 || !stamps.equals(lastStamps);
@@ -257,6 +216,7 @@ public final class Workloads implements Subsystem {
             return;
         }
         lastStamps = stamps;
+        ports.ifPresent(DetachedPorts::update);
         followPorts(result.workloadMtu(), result.dump().links());
         WorkloadPage next = WorkloadPage.after(config, network(result.workloadMtu()), pass, setup::apply);
         Set<Prefix> routed = Set.copyOf(newRoutes);
@@ -297,7 +257,10 @@ public final class Workloads implements Subsystem {
         if (now != null) {
             now.describe(to, problems.current());
         }
-        detachedPorts().ifPresent(to::problem);
+        if (to.isThorough()) {
+            ports.ifPresent(DetachedPorts::update);
+        }
+        ports.flatMap(DetachedPorts::problem).ifPresent(to::problem);
         transit.problems(to.wantsDrops()).forEach(to::problem);
     }
 

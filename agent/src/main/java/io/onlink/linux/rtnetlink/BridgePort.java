@@ -59,6 +59,16 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
         }
     }
 
+    /** A link has this interface index. {@code master} is the index of its bridge or bond, or not positive. */
+    public record Attached(String name, int index, int master) {}
+
+    /** Returns all links of the calling thread's network namespace, each with its master. */
+    public static List<Attached> masters() throws KernelException {
+        return allLinks().stream()
+                .map(one -> new Attached(one.link.name(), one.link.index(), one.master))
+                .toList();
+    }
+
     /** Returns the MTUs of a bridge's ports in bytes. */
     public static List<Integer> mtus(String bridge) throws KernelException {
         List<Veth> all = allLinks();

@@ -23,6 +23,8 @@ import io.onlink.core.route.ReconcileResult;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.route.plan.TunnelSettings;
+import io.onlink.core.state.ListFile;
+import io.onlink.core.state.StateDirectory;
 import io.onlink.extension.original.OriginalState;
 import io.onlink.feature.carrier.UdpCarriers;
 import io.onlink.linux.Namespace;
@@ -33,16 +35,19 @@ import io.onlink.linux.model.Route;
 import io.onlink.linux.model.Table;
 import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.rtnetlink.LinuxKernel;
+import io.onlink.linux.rtnetlink.ProcFiles;
 import io.onlink.observe.history.History;
 import io.onlink.observe.history.HistoryEvent;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +69,9 @@ class WorkloadsTest {
     @TempDir
     private Path directory;
 
+    @TempDir
+    private Path stateOfPorts;
+
     private Config config() throws Exception {
         return FreshHost.reader()
                 .read(
@@ -80,19 +88,24 @@ class WorkloadsTest {
     }
 
     private void running(Namespace.Body body) throws Exception {
-        Namespace.inside(() -> {
-            try (Workloads started = new Workloads(
-                    config(),
-                    new TunnelSettings("tunl0", config().subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true),
-                    carriers,
-                    NftTable.EMPTY,
-                    OriginalState.in(directory),
-                    () -> {},
-                    history)) {
-                workloads = started;
-                body.run();
-            }
-        });
+        Namespace.inside(() -> run(body));
+    }
+
+    /** One run of an agent, in the calling thread's network namespace. */
+    private void run(Namespace.Body body) throws Exception {
+        try (StateDirectory state = StateDirectory.ofAgent(stateOfPorts);
+                Workloads started = new Workloads(
+                        config(),
+                        new TunnelSettings("tunl0", config().subnets(), Ipv4.parse("172.16.0.1"), 0, "mybr0", true),
+                        carriers,
+                        NftTable.EMPTY,
+                        OriginalState.in(directory),
+                        ListFile.ports(state),
+                        () -> {},
+                        history)) {
+            workloads = started;
+            body.run();
+        }
     }
 
     /** Reports a pass and waits for its effect, which the MTU identifies. */
@@ -148,6 +161,65 @@ class WorkloadsTest {
             assertThat(directory.resolve("subnet.env")).content().contains("MESH_MTU=1480");
             assertThat(workloads.offer(new Attachment(List.of(), 1480, 0)).mtu())
                     .isEqualTo(1480);
+        });
+    }
+
+    private static void attachTwoPorts() throws Exception {
+        Namespace.feed("ip -batch -", """
+                link add mybr0 up type bridge
+                link add box up master mybr0 type veth peer name inside
+                link add spare up master mybr0 type veth peer name other
+                """);
+    }
+
+    private static void replaceBridge() throws Exception {
+        Namespace.feed("ip -batch -", "link del mybr0\nlink add mybr0 up type bridge\n");
+    }
+
+    private String problems() {
+        return Statuses.of(workloads).problems().toString();
+    }
+
+    @Test
+    void portsOfADeletedBridgeStayAnErrorAfterARestart() throws Exception {
+        Namespace.inside(() -> {
+            attachTwoPorts();
+            run(() -> {
+                pass(1480, true);
+                Namespace.run("ip link set spare nomaster");
+                assertThat(problems()).doesNotContain("lacks its ports");
+                replaceBridge();
+                assertThat(problems()).contains("lacks its ports box").doesNotContain("spare");
+            });
+            run(() -> {
+                assertThat(problems()).contains("lacks its ports box");
+                Namespace.run("ip link set box master mybr0");
+                assertThat(problems()).doesNotContain("lacks its ports");
+            });
+        });
+    }
+
+    @Test
+    void bridgeThatIsDeletedWhileNoAgentRunsIsNoticed() throws Exception {
+        Namespace.inside(() -> {
+            attachTwoPorts();
+            run(() -> pass(1480, true));
+            assertThat(Files.readString(stateOfPorts.resolve("ports"), StandardCharsets.ISO_8859_1))
+                    .startsWith("onlink ports 1\n")
+                    .containsPattern("\n\\d+ \\d+ " + Pattern.quote(ProcFiles.here()) + "\n");
+            replaceBridge();
+            run(() -> assertThat(problems()).contains("lacks its ports box, spare"));
+        });
+    }
+
+    @Test
+    void portsOfAnotherBootAreIgnored() throws Exception {
+        Namespace.inside(() -> {
+            Namespace.run("ip link add box index 77 type veth peer name inside");
+            try (StateDirectory state = StateDirectory.ofAgent(stateOfPorts)) {
+                ListFile.ports(state).keep(List.of("77 5 another-boot net:[1]"));
+            }
+            run(() -> assertThat(problems()).doesNotContain("lacks its ports"));
         });
     }
 
