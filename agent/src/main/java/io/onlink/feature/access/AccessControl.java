@@ -237,7 +237,7 @@ public final class AccessControl implements Subsystem {
                         .collect(Collectors.toMap(
                                 AccessRule::toString,
                                 rule -> count(rule.from(), status.view().peers()))));
-        to.set(Metric.ACCESS_DENIED, (double) AccessTable.denied());
+        to.set(Metric.ACCESS_DENIED, (double) reconciler.denied());
         to.set(
                 Metric.ACCESS_DENIALS,
                 Denial.mostFrequent(

@@ -84,6 +84,11 @@ final class AccessReconciler implements Protection, AutoCloseable {
         return inPlace;
     }
 
+    /** Returns the packets that no rule has allowed during this run. Any thread. */
+    long denied() throws KernelException {
+        return table.deniedTotal();
+    }
+
     @Override
     public void ensure(Plan installed) throws KernelException {
         repaired = false;

@@ -9,6 +9,7 @@ import io.onlink.linux.nft.NftTable;
 import io.onlink.linux.nft.NftUapi;
 import io.onlink.linux.nft.OwnedTable;
 import io.onlink.linux.nft.TableNames;
+import io.onlink.observe.metrics.CounterTotals;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -24,6 +25,7 @@ public final class AccessTable implements AutoCloseable {
     private final NetlinkConnection connection;
     private final NftReader reader;
     private final OwnedTable table;
+    private final CounterTotals<String> totals = new CounterTotals<>();
 
     /** Null if the kernel may have something else. */
     private @Nullable NftTable written;
@@ -117,6 +119,21 @@ public final class AccessTable implements AutoCloseable {
             }
         }
         written = content;
+        // The total begins with the first reading of a table, so that reading must not wait for a scrape.
+        followDenied(reader);
+    }
+
+    /** Returns the packets that no rule has allowed since this object first wrote the table. Any thread. */
+    long deniedTotal() throws KernelException {
+        try (NetlinkConnection own = OwnedTable.connect()) {
+            return followDenied(reader(own));
+        }
+    }
+
+    private long followDenied(NftReader from) throws KernelException {
+        synchronized (totals) {
+            return totals.follow(from.handle(), from.counters()).getOrDefault(AccessLayout.COUNTER, 0L);
+        }
     }
 
     /** Adds the missing rules that select packets, and keeps the former ones. Returns false if the kernel has no table that allows this. */

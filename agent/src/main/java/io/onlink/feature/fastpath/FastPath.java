@@ -98,8 +98,7 @@ public final class FastPath implements Subsystem, Protection {
     public FastPath(
             Config config, Ipv4 nodeIp, PacketGuard guard, Dump dump, BooleanSupplier espLimitsOffload, History history)
             throws KernelException {
-        this.counted =
-                new FastTraffic(ProcFiles.counters().getOrDefault(config.tunnel(), LinkCounters.ZERO), guard.traffic());
+        this.counted = new FastTraffic(ProcFiles.counters().getOrDefault(config.tunnel(), LinkCounters.ZERO));
         this.nodeIp = nodeIp;
         this.tunnel = config.tunnel();
         this.problems = new ProblemLog(history);

@@ -26,7 +26,6 @@ final class FastTraffic {
     private static final long HEADER = SharedIpip.FORMAT.overhead();
 
     private final LinkCounters tunnelAtStart;
-    private final Map<Ipv4, Traffic> peersAtStart;
 
     /** This is the traffic with hosts that are no longer peers. */
     private Traffic ofFormerPeers = Traffic.NONE;
@@ -43,10 +42,9 @@ final class FastTraffic {
         }
     }
 
-    /** Takes the present counters of the tunnel link and of the packet guard. */
-    FastTraffic(LinkCounters tunnel, Map<Ipv4, Traffic> peers) {
+    /** Takes the present counters of the tunnel link. The series of the peers start with the agent anyway. */
+    FastTraffic(LinkCounters tunnel) {
         this.tunnelAtStart = tunnel;
-        this.peersAtStart = peers;
     }
 
     /** Keeps the traffic of a host whose counters are deleted. */
@@ -72,13 +70,12 @@ final class FastTraffic {
         scrape.addDirection(RECEIVE, tunnelAtStart.receivePackets(), total.receivePackets(), received);
         scrape.addDirection(TRANSMIT, tunnelAtStart.transmitPackets(), total.transmitPackets(), sent);
         for (Peer peer : all.peers()) {
-            Traffic start = peersAtStart.getOrDefault(peer.nodeIp(), Traffic.NONE);
             Traffic fast = byPeer.getOrDefault(peer.nodeIp(), Traffic.NONE);
             String name = peer.name().text();
-            scrape.add(Metric.PEER_RECEIVE_PACKETS, start.receivePackets(), fast.receivePackets(), name);
-            scrape.add(Metric.PEER_RECEIVE_BYTES, start.receiveBytes(), fast.receiveBytes(), name);
-            scrape.add(Metric.PEER_TRANSMIT_PACKETS, start.transmitPackets(), fast.transmitPackets(), name);
-            scrape.add(Metric.PEER_TRANSMIT_BYTES, start.transmitBytes(), fast.transmitBytes(), name);
+            scrape.add(Metric.PEER_RECEIVE_PACKETS, 0, fast.receivePackets(), name);
+            scrape.add(Metric.PEER_RECEIVE_BYTES, 0, fast.receiveBytes(), name);
+            scrape.add(Metric.PEER_TRANSMIT_PACKETS, 0, fast.transmitPackets(), name);
+            scrape.add(Metric.PEER_TRANSMIT_BYTES, 0, fast.transmitBytes(), name);
         }
         sums = scrape.next;
     }

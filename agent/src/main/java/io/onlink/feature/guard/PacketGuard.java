@@ -10,7 +10,6 @@ import io.onlink.core.gossip.Membership;
 import io.onlink.core.gossip.transport.Messenger;
 import io.onlink.core.loop.PassReport;
 import io.onlink.core.mesh.NodeName;
-import io.onlink.core.mesh.Peer;
 import io.onlink.core.route.Protection;
 import io.onlink.core.route.plan.Plan;
 import io.onlink.core.status.Code;
@@ -59,6 +58,10 @@ public final class PacketGuard implements Subsystem, GuardReadings {
     private final @Nullable Guard guard;
     private final @Nullable GuardReconciler reconciler;
     private final @Nullable SourceCheck sources;
+    private final @Nullable GuardMetrics counters;
+
+    /** The counters were last read on the loop's thread after this many repairs. */
+    private long countedRepairs = -1;
 
     private Runnable changed = () -> {};
     private Guard.Watch watch = () -> {};
@@ -73,6 +76,9 @@ public final class PacketGuard implements Subsystem, GuardReadings {
         this.guard = guard;
         this.reconciler = reconciler;
         this.sources = guard == null ? null : new SourceCheck(guard, config, subnets);
+        this.counters = guard == null
+                ? null
+                : new GuardMetrics(guard, config.carriers().direct() == CarrierSettings.Direct.AUTO);
         this.others = List.copyOf(others);
         this.config = config;
     }
@@ -166,6 +172,21 @@ public final class PacketGuard implements Subsystem, GuardReadings {
     @Override
     public void afterPass(PassReport report) {
         plan = report.result() == null ? plan : report.result().plan();
+        if (counters != null
+                && reconciler != null
+                && countedRepairs != reconciler.state().repairs()) {
+            countedRepairs = reconciler.state().repairs();
+            try {
+                // The totals begin with the first reading of a table, so that reading must not wait for a scrape.
+                counters.measure(new Readings(), hasPeerSeries());
+            } catch (KernelException e) {
+                LOG.debug("cannot read the counters of the packet guard: {}", e.text());
+            }
+        }
+    }
+
+    private boolean hasPeerSeries() {
+        return plan.peers().size() <= config.metricsPeerSeries();
     }
 
     /** Removes filters that previous runs made with other back ends. Call it when this run's filter is in place. */
@@ -289,31 +310,13 @@ public final class PacketGuard implements Subsystem, GuardReadings {
     /** Reads the kernel's counters last, so that a failure there does not hide a missing guard. */
     @Override
     public void measure(Readings to) throws KernelException {
-        if (guard == null || reconciler == null) {
+        if (guard == null || reconciler == null || counters == null) {
             return;
         }
         GuardReconciler.State state = reconciler.state();
         to.set(Metric.GUARD_ACTIVE, state.installed() ? 1 : 0, guard.backend());
         to.set(Metric.GUARD_REPAIRS, (double) state.repairs());
-        GuardCounts counts = guard.counts(to.perPeer() || config.carriers().direct() == CarrierSettings.Direct.AUTO);
-        counts.dropped().forEach((reason, packets) -> to.set(Metric.GUARD_DROPPED, (double) packets, reason.label()));
-        Optional.ofNullable(counts.peers().get(GuardCounts.DIRECT)).ifPresent(traffic -> {
-            to.set(Metric.CARRIER_BYTES, (double) traffic.receiveBytes(), "direct", "receive");
-            to.set(Metric.CARRIER_PACKETS, (double) traffic.receivePackets(), "direct", "receive");
-            to.set(Metric.CARRIER_BYTES, (double) traffic.transmitBytes(), "direct", "transmit");
-            to.set(Metric.CARRIER_PACKETS, (double) traffic.transmitPackets(), "direct", "transmit");
-        });
-        for (Peer peer : to.peers()) {
-            // A peer without counters gets no series: a 0 would be wrong.
-            GuardCounts.Traffic traffic = counts.peers().get(peer.nodeIp());
-            if (traffic != null) {
-                String name = peer.name().text();
-                to.set(Metric.PEER_RECEIVE_BYTES, (double) traffic.receiveBytes(), name);
-                to.set(Metric.PEER_RECEIVE_PACKETS, (double) traffic.receivePackets(), name);
-                to.set(Metric.PEER_TRANSMIT_BYTES, (double) traffic.transmitBytes(), name);
-                to.set(Metric.PEER_TRANSMIT_PACKETS, (double) traffic.transmitPackets(), name);
-            }
-        }
+        counters.measure(to, to.perPeer() || hasPeerSeries());
     }
 
     @Override

@@ -73,6 +73,16 @@ public final class NftReader {
                 .orElse(0);
     }
 
+    /** Returns the table's handle, or 0 without the table. A table that is created again gets another handle. */
+    public long handle() throws KernelException {
+        request(NftUapi.NFT_MSG_GETTABLE, 0);
+        return get(message -> {
+                    AttributeReader attributes = message.attributes(NftUapi.NFGENMSG_BYTES);
+                    return attributes.find(NftUapi.NFTA_TABLE_HANDLE) ? attributes.be64() : 0L;
+                })
+                .orElse(0L);
+    }
+
     public boolean exists() throws KernelException {
         return objects() != null;
     }

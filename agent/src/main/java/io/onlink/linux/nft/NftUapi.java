@@ -43,6 +43,7 @@ public final class NftUapi {
 
     public static final int NFTA_TABLE_FLAGS = 2;
     public static final int NFTA_TABLE_USE = 3;
+    public static final int NFTA_TABLE_HANDLE = 4;
     public static final int NFTA_CHAIN_NAME = 3;
     public static final int NFTA_CHAIN_HOOK = 4;
     public static final int NFTA_CHAIN_POLICY = 5;

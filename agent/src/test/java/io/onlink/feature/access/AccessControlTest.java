@@ -88,6 +88,26 @@ class AccessControlTest {
     }
 
     @Test
+    void savedFirewallDoesNotChangeTheCountOfDenials() throws Exception {
+        Namespace.inside(() -> {
+            try (AccessControl access = started(Statuses.history());
+                    Outside outside = new Outside("mesh0")) {
+                pass(access.protection(List::of), plan(PEERS));
+                String saved = run("nft list table inet onlink-access");
+                assertThat(outside.passes("10.42.5.2 10.42.1.2 tcp/80")).isFalse();
+                for (String packets : List.of("packets 0 ", "packets 9000 ")) {
+                    assertThat(Scrapes.lines(access)).contains("onlink_access_denied_packets_total 1.0");
+                    Namespace.feed(
+                            "nft -f -", "delete table inet onlink-access\n" + saved.replace("packets 0 ", packets));
+                }
+                assertThat(Scrapes.lines(access)).contains("onlink_access_denied_packets_total 1.0");
+                assertThat(outside.passes("10.42.5.2 10.42.1.2 tcp/80")).isFalse();
+                assertThat(Scrapes.lines(access)).contains("onlink_access_denied_packets_total 2.0");
+            }
+        });
+    }
+
+    @Test
     void ruleFollowsItsServiceAndClosesTheOldAddress() throws Exception {
         Namespace.inside(() -> {
             try (AccessControl access = AccessControl.of(

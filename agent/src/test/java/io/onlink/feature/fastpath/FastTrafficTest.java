@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class FastTrafficTest {
     private static final Ipv4 PEER = Ipv4.parse("192.0.2.2");
 
-    private final FastTraffic traffic = new FastTraffic(new LinkCounters(500, 0, 0, 0, 0, 0, 0, 0, 0, 0), Map.of());
+    private final FastTraffic traffic = new FastTraffic(new LinkCounters(500, 0, 0, 0, 0, 0, 0, 0, 0, 0));
 
     /** Returns the tunnel's received packets, given the link's counter and the present peer's fast packets. */
     private double scrape(long normal, long fast) {

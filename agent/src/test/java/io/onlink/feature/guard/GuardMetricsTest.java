@@ -41,6 +41,7 @@ class GuardMetricsTest {
                 new History(InstantSource.system()));
         metrics.peers(PEERS);
         metrics.add(packetGuard);
+        scraped();
     }
 
     private static Peer peer(String name, Ipv4 nodeIp, String subnet) {
@@ -50,7 +51,13 @@ class GuardMetricsTest {
     /** A guard with given counters, which may be unreadable. */
     private static final class Counting implements Guard {
         private GuardCounts counts = GuardCounts.NONE;
+        private long table = 1;
         private boolean broken;
+
+        @Override
+        public long tableHandle() {
+            return table;
+        }
 
         @Override
         public void probe() {}
@@ -120,5 +127,42 @@ class GuardMetricsTest {
         assertThat(scraped()).isEqualTo(before).isNotEmpty();
         assertThat(Scrapes.lines(metrics)).contains("onlink_guard_dropped_packets_total{reason=\"stranger\"} 3.0");
         assertThat(packetGuard.droppedSources()).isEmpty();
+    }
+
+    /** Gives all counters this value, and returns the distinct values of their series. */
+    private List<String> totalsAt(long value) {
+        GuardCounts.Traffic traffic = new GuardCounts.Traffic(value, value, value, value);
+        guard.counts =
+                new GuardCounts(Map.of(DropReason.STRANGER, value), Map.of(B, traffic, GuardCounts.DIRECT, traffic));
+        return Scrapes.lines(metrics).stream()
+                .filter(line -> line.matches(".*_total\\{(reason=.stranger|peer=.b|carrier=.direct).*"))
+                .map(line -> line.substring(line.indexOf(' ') + 1))
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void savedFirewallNeitherInventsNorLosesTraffic() {
+        assertThat(totalsAt(2500)).containsExactly("2500.0");
+        for (long saved : List.of(2000L, 900_000L)) {
+            guard.table++;
+            assertThat(totalsAt(saved)).containsExactly("2500.0");
+        }
+        assertThat(totalsAt(900_007)).containsExactly("2507.0");
+    }
+
+    @Test
+    void counterThatFallsInItsTableGoesOn() {
+        totalsAt(2500);
+        assertThat(totalsAt(10)).containsExactly("2500.0");
+        assertThat(totalsAt(15)).containsExactly("2505.0");
+    }
+
+    @Test
+    void peerThatReturnsStartsAtZero() {
+        totalsAt(2500);
+        guard.counts = GuardCounts.NONE;
+        assertThat(scraped()).isEmpty();
+        assertThat(totalsAt(4)).containsExactly("4.0");
     }
 }

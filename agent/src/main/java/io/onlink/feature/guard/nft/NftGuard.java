@@ -342,6 +342,11 @@ public final class NftGuard implements Guard {
                         .counts(false));
     }
 
+    @Override
+    public synchronized long tableHandle() throws KernelException {
+        return new NftReader(countsConnection, NftUapi.NFPROTO_IPV4, TABLE, true).handle();
+    }
+
     private synchronized GuardCounts carrierCounts(boolean peers) throws KernelException {
         // Changes of other tables must not make a replacement fail.
         NftReader carriers = new NftReader(countsConnection, NftUapi.NFPROTO_INET, TABLE, false);

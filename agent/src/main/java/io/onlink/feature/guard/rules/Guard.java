@@ -97,6 +97,11 @@ public interface Guard extends AutoCloseable {
      */
     GuardCounts counts(boolean peers) throws KernelException;
 
+    /** Returns the handle of the nftables table that has the counters, or 0 without such a table. */
+    default long tableHandle() throws KernelException {
+        return 0;
+    }
+
     /**
      * Sources of packets that were dropped as {@code stranger} or {@code spoofed} in the last minute. The number is
      * limited. Empty if the back end does not record them.
