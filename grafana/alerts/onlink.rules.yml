@@ -3,6 +3,17 @@
 groups:
   - name: onlink
     rules:
+      # A series can end without a staleness marker: when a host with its own collector stops, or Prometheus restarts.
+      # Prometheus then repeats the last sample for five minutes, so the rules must leave out such samples themselves.
+      - record: instance:onlink_scrape:timestamp
+        expr: max by (job, instance) (timestamp(up{job=~"onlink.*"}))
+      # A sample is stale unless it is newer than the scrape that was known 90 s ago. Both times are from one clock.
+      # A series that exists only at times is compared with this time, because its host may be back from a reboot.
+      - record: instance:onlink_stale:timestamp
+        expr: instance:onlink_scrape:timestamp offset 90s
+      # All samples of these hosts are stale.
+      - record: instance:onlink_stale
+        expr: group by (job, instance) (instance:onlink_scrape:timestamp <= instance:onlink_stale:timestamp)
       # The name of each target's host, as the label node. It stays while the agent does not answer.
       - record: instance:onlink_name
         expr: |-
@@ -14,7 +25,9 @@ groups:
       - record: instance:onlink_alone
         expr: |-
           group by (job, instance) (
-            onlink_members{state="alive"} == 0 and on (job) count by (job) (onlink_members{state="alive"} > 0) > 1)
+            onlink_members{state="alive"} == 0 unless on (job, instance) instance:onlink_stale
+            and on (job) count by (job) (
+              onlink_members{state="alive"} > 0 unless on (job, instance) instance:onlink_stale) > 1)
       # The mesh key of each agent.
       - record: instance:onlink_key
         expr: group by (job, instance, fingerprint) (onlink_gossip_key_info{index="0"})
@@ -23,17 +36,21 @@ groups:
         expr: |-
           group by (job, node) (
             onlink_host_gone
+            unless timestamp(onlink_host_gone) <= on (job, instance) group_left () instance:onlink_stale:timestamp
             unless on (job, instance) instance:onlink_alone
             unless on (job, instance, node) (
               onlink_host_gone * on (job, instance) group_left (fingerprint) instance:onlink_key
-              and on (job, node, fingerprint) instance:onlink_key * on (job, instance) group_left (node) instance:onlink_name))
+              and on (job, node, fingerprint) (
+                instance:onlink_key * on (job, instance) group_left (node) instance:onlink_name
+                unless on (job, instance) instance:onlink_stale)))
       # Hosts that do not answer or are gone. A host that is gone has its name as instance, unless its target is down.
       - record: instance:onlink_down
         expr: |-
           group by (job, instance) (
-            up{job=~"onlink.*"} == 0
+            up{job=~"onlink.*"} == 0 unless on (job, instance) instance:onlink_stale
             or label_replace(
-              job:onlink_hosts_gone unless on (job, node) (instance:onlink_name and on (job, instance) up == 0),
+              job:onlink_hosts_gone unless on (job, node) (
+                instance:onlink_name and on (job, instance) up == 0 unless on (job, instance) instance:onlink_stale),
               "instance", "$1", "node", "(.*)"))
       # Targets at which an agent of another mesh answers in place of a host that is gone.
       - record: instance:onlink_stranger
@@ -41,27 +58,35 @@ groups:
       # Hosts that find no subnet. Prometheus cannot see them, so their instance is their name.
       - record: instance:onlink_without_subnet
         expr: |-
-          group by (job, instance) (
-            label_replace(group by (job, node) (onlink_host_without_subnet), "instance", "$1", "node", "(.*)"))
+          group by (job, instance) (label_replace(
+            group by (job, node) (
+              onlink_host_without_subnet unless timestamp(onlink_host_without_subnet)
+                <= on (job, instance) group_left () instance:onlink_stale:timestamp),
+            "instance", "$1", "node", "(.*)"))
       # Agents scraped in the last 5 minutes that see at least one other. One missed scrape makes no difference.
       # Hosts that are no longer targets do not count, or constant replacements would look like missing members.
       - record: job:onlink_agents:count5m
         expr: |-
           count by (job) (
             max_over_time(onlink_members{state="alive"}[5m]) > 0 and on (job, instance) up
-            unless on (job, instance) instance:onlink_stranger)
+            unless on (job, instance) (instance:onlink_stranger or instance:onlink_stale))
       # How many of these an agent does not see.
       - record: instance:onlink_members_missing:max5m
         expr: |-
           job:onlink_agents:count5m - on (job) group_right () (max_over_time(onlink_members{state="alive"}[5m]) + 1)
-          unless on (job, instance) instance:onlink_stranger
+          unless on (job, instance) (instance:onlink_stranger or instance:onlink_stale)
       # Different views of a mesh; 1 when all agents agree.
       - record: job:onlink_membership_views:count
-        expr: count by (job) (count by (job, hash) (onlink_membership_view_info unless on (job, instance) instance:onlink_stranger))
+        expr: |-
+          count by (job) (count by (job, hash) (
+            onlink_membership_view_info unless on (job, instance) instance:onlink_stranger
+            unless timestamp(onlink_membership_view_info)
+              <= on (job, instance) group_left () instance:onlink_stale:timestamp))
       # Missing routes that no conflict with another program explains.
       - record: instance:onlink_routes_missing
         expr: |-
           onlink_routes_desired - onlink_routes_installed - on (job, instance) sum by (job, instance) (onlink_route_conflicts)
+          unless on (job, instance) instance:onlink_stale
       # Routes that another program changed and the agent restored.
       - record: instance:onlink_route_drift_repairs:increase15m
         expr: sum by (job, instance) (increase(onlink_route_drift_repairs_total[15m]))
@@ -83,15 +108,25 @@ groups:
           group by (job, instance, peer, kind) (
             label_replace(
               label_replace(
-                onlink_peer_verdict{verdict=~"protocol_4_dropped|indirect_only|no_keys|one_way|guard_drops"}
-                or onlink_peer_verdict{verdict="black_hole"} and on (job, instance) onlink_problems{code="black_hole"},
+                (onlink_peer_verdict{verdict=~"protocol_4_dropped|indirect_only|no_keys|one_way|guard_drops"}
+                or onlink_peer_verdict{verdict="black_hole"} and on (job, instance) onlink_problems{code="black_hole"})
+                unless timestamp(onlink_peer_verdict{verdict!="ok"})
+                  <= on (job, instance) group_left () instance:onlink_stale:timestamp,
                 "kind", "$1", "verdict", "(.*)"),
               "kind", "blocked", "verdict", "protocol_4_dropped|indirect_only|no_keys") == 1
-            or label_replace(onlink_peer_relay == 1, "kind", "relayed", "", "")
-            or label_replace(onlink_peer_encryption{state=~"negotiating|blocked|exposed|refused|failed"} == 1, "kind", "plain", "", "")
+            or label_replace(
+              onlink_peer_relay == 1
+              unless timestamp(onlink_peer_relay) <= on (job, instance) group_left () instance:onlink_stale:timestamp,
+              "kind", "relayed", "", "")
+            or label_replace(
+              onlink_peer_encryption{state=~"negotiating|blocked|exposed|refused|failed"} == 1
+              unless timestamp(onlink_peer_encryption{state!="encrypted"})
+                <= on (job, instance) group_left () instance:onlink_stale:timestamp,
+              "kind", "plain", "", "")
             or label_replace(
               avg_over_time(onlink_peer_probe_loss_ratio[5m]) > 0.2 and onlink_peer_probe_loss_ratio > 0.1
               and on (job, instance, peer) onlink_peer_verdict{verdict=~"ok|lossy"}, "kind", "lossy", "", ""))
+          unless on (job, instance) instance:onlink_stale
       # The number of these faults on each host. It also covers the peers that have no series of their own.
       - record: instance:onlink_pair_faults:count
         expr: |-
@@ -105,6 +140,7 @@ groups:
             or label_replace(onlink_relayed_peers, "kind", "relayed", "", "")
             or label_replace(onlink_encryption_peers{state=~"negotiating|blocked|exposed|refused|failed"}, "kind", "plain", "", "")
             or instance:onlink_pair_faults{kind="lossy"}) > 0
+          unless on (job, instance) instance:onlink_stale
       # Hosts that cause the faults of their pairs: they have at least two, with most of their peers, and no other host
       # has many more. The label peer has the name of the host itself, so that it matches the other end of each pair.
       - record: instance:onlink_pair_faults:most
@@ -148,14 +184,20 @@ groups:
               onlink_shared_setting_hash and on (job, instance) onlink_default_setting_hash))
             unless on (job, instance) instance:onlink_stranger
             or instance:onlink_setting_differs and on (job, instance) up == 0)
+          unless on (job, instance) instance:onlink_stale
+      # The hosts that have an instance of a service.
+      - record: instance:onlink_serving
+        expr: |-
+          onlink_service_instances > 0
+          unless timestamp(onlink_service_instances) <= on (job, instance) group_left () instance:onlink_stale:timestamp
       # When each host last had an instance of a service. The value stays for two days after the service's last instance.
       # It is 0 once only other hosts serve, or the host has left.
       - record: job:onlink_service_served:timestamp
         expr: |-
           time() * group by (job, name, node) (
-            (onlink_service_instances > 0) * on (job, instance) group_left (node) instance:onlink_name)
+            instance:onlink_serving * on (job, instance) group_left (node) instance:onlink_name)
           or 0 * (last_over_time(job:onlink_service_served:timestamp[1h]) > 0
-            and on (job, name) onlink_service_instances > 0)
+            and on (job, name) instance:onlink_serving)
           or 0 * (job:onlink_service_served:timestamp > 0
             and on (job, node) (instance:onlink_name offset 1s unless on (job, node) instance:onlink_name))
           or last_over_time(job:onlink_service_served:timestamp[1h]) > time() - 2 * 86400
@@ -173,7 +215,8 @@ groups:
         expr: |-
           (
             group by (job, name, node) (
-              onlink_service_lost unless on (job, instance) (instance:onlink_alone or instance:onlink_stranger))
+              onlink_service_lost unless on (job, instance) (instance:onlink_alone or instance:onlink_stranger)
+              unless timestamp(onlink_service_lost) <= on (job, instance) group_left () instance:onlink_stale:timestamp)
             unless (
               group by (job, name, node) (onlink_service_lost and on (job, name) onlink_service_drained)
               unless on (job, node) instance:onlink_name)
@@ -182,18 +225,22 @@ groups:
                 job:onlink_service_served:timestamp > 0 and on (job, node) (
                   instance:onlink_name and on (job, instance) up == 1 unless on (job, instance) instance:onlink_stranger)
                 or job:onlink_service_served:timestamp > 0 and job:onlink_services_down)
+              unless on (job, node) (instance:onlink_name and on (job, instance) instance:onlink_stale)
               unless on (job, name) (job:onlink_service_drains and job:onlink_service_served:timestamp > 0))
           )
-          unless on (job, name) onlink_service_instances > 0
+          unless on (job, name) instance:onlink_serving
           unless job:onlink_service_drains
       # For the dashboards: the bad paths of each host, and the share of its paths that work, or -1 while it is down.
       - record: instance:onlink_paths_bad
-        expr: sum by (job, instance) (onlink_paths{verdict!~"ok|black_hole|not_probed"})
+        expr: |-
+          sum by (job, instance) (onlink_paths{verdict!~"ok|black_hole|not_probed"})
+          unless on (job, instance) instance:onlink_stale
       - record: instance:onlink_paths_working:ratio
         expr: |-
           -instance:onlink_down
           or sum by (job, instance) (onlink_paths{verdict=~"ok|lossy|black_hole"})
           / (sum by (job, instance) (onlink_paths{verdict!="not_probed"}) > 0)
+          unless on (job, instance) instance:onlink_stale
       # For the dashboards: the events of the last minute, as the host that has seen most of them counts them.
       - record: job:onlink_member_events:increase1m
         expr: max by (job, event) (clamp_min(onlink_member_events_total - onlink_member_events_total offset 1m, 0))
@@ -205,8 +252,12 @@ groups:
           or on (job, instance) (instance:onlink_start:timestamp and on (job, instance) up)
       # For the dashboards: the hosts that a survivor misses.
       - record: job:onlink_hosts_missed
-        expr: group by (job, node) (onlink_host_gone unless on (job, instance) instance:onlink_alone)
+        expr: |-
+          group by (job, node) (
+            onlink_host_gone unless on (job, instance) instance:onlink_alone
+            unless timestamp(onlink_host_gone) <= on (job, instance) group_left () instance:onlink_stale:timestamp)
       # For the marks in the graphs: the time of each new event. The offset of 1 s selects the previous evaluation.
+      # The time of a start follows from the uptime, because the host's clock may be wrong.
       # A death between two scrapes and that of a short-lived host are only counted, so their marks name no host.
       - record: instance:onlink_event:timestamp
         expr: |-
@@ -219,7 +270,7 @@ groups:
             or on (job, instance) label_replace(
               instance:onlink_start:timestamp unless instance:onlink_start:timestamp offset 1s,
               "event", "upgrade", "", "")
-          ) > time() - 300
+          ) * 0 + on (job, instance) group_left () (time() - (onlink_uptime_seconds < 300))
           or label_replace(
             label_replace(
               time() * (job:onlink_hosts_missed unless job:onlink_hosts_missed offset 1s),
@@ -259,6 +310,7 @@ groups:
             or on (job, instance) label_replace(
               instance:onlink_setting_differs * 0.5, "state", "settings differ", "", "")
             or on (job, instance) label_replace(up{job=~"onlink.*"} * 0, "state", "ok", "", ""))
+          unless on (job, instance) (instance:onlink_stale unless on (job, instance) instance:onlink_down)
       # For the matrix: the six worst hosts, with their name as the labels node and peer. Among equal hosts, those that
       # the worst one names come first, because a host in a large mesh names only ten. The start time breaks the ties.
       - record: instance:onlink_worst
@@ -315,7 +367,8 @@ groups:
         # This alert inhibits OnlinkServiceDown, and a service returns a little later than its host. So the alert waits
         # up to three minutes for that service. Otherwise the host's return would cause a notification.
         expr: |-
-          up{job=~"onlink.*"} == 0 or on (job, instance) instance:onlink_down
+          up{job=~"onlink.*"} == 0 unless on (job, instance) instance:onlink_stale
+          or on (job, instance) instance:onlink_down
           or on (job, instance) (
             max without (alertname, alertstate, severity) (ALERTS{alertname="OnlinkAgentDown", alertstate="firing"})
             and on (job, instance) ALERTS{alertname="OnlinkServiceDown", alertstate="firing"}
@@ -334,8 +387,10 @@ groups:
       - alert: OnlinkAgentsAbsent
         # No target at all, or none of a mesh that had targets an hour ago.
         expr: |-
-          absent(up{job=~"onlink.*"})
-          or on () (group by (job) (present_over_time(up{job=~"onlink.*"}[1h])) unless on (job) up{job=~"onlink.*"})
+          absent(up{job=~"onlink.*"} unless on (job, instance) instance:onlink_stale)
+          or on () (
+            group by (job) (present_over_time(up{job=~"onlink.*"}[1h]))
+            unless on (job) (up{job=~"onlink.*"} unless on (job, instance) instance:onlink_stale))
         for: 10m
         labels:
           severity: critical
@@ -353,7 +408,9 @@ groups:
           description: '{{ $labels.instance }} started {{ $value | printf "%.0f" }} times within 30 minutes. Traffic continues. First: journalctl -u onlink -n 50'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentRestarts.md
       - alert: OnlinkVersionSkew
-        expr: count by (job) (count by (job, version) (onlink_build_info)) > 1
+        expr: |-
+          count by (job) (
+            count by (job, version) (onlink_build_info unless on (job, instance) instance:onlink_stale)) > 1
         for: 1h
         labels:
           severity: info
@@ -362,7 +419,7 @@ groups:
           description: 'Job {{ $labels.job }} has run {{ $value }} versions for an hour. Traffic continues; an upgrade is probably unfinished.'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkVersionSkew.md
       - alert: OnlinkLoopLag
-        expr: onlink_loop_lag_seconds > 1
+        expr: onlink_loop_lag_seconds > 1 unless on (job, instance) instance:onlink_stale
         for: 5m
         labels:
           severity: warning
@@ -398,7 +455,9 @@ groups:
       - alert: OnlinkAgentAlone
         expr: |-
           max_over_time(onlink_members{state="alive"}[2m]) == 0
-          and on (job) count by (job) (onlink_members{state="alive"} unless on (job, instance) instance:onlink_stranger) > 1
+          and on (job) count by (job) (
+            onlink_members{state="alive"}
+            unless on (job, instance) (instance:onlink_stranger or instance:onlink_stale)) > 1
           unless on (job, instance) instance:onlink_stranger
           unless on (job, instance) max_over_time(onlink_members_guarded[2m]) > 0
         for: 5m
@@ -409,8 +468,8 @@ groups:
           description: '{{ $labels.instance }} has no peers, so it reaches no other subnet. Check its seeds, its key, and UDP and TCP port 5114. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkAgentAlone.md
       - alert: OnlinkCutOff
-        expr: onlink_members_guarded > 0
-        for: 1m
+        expr: onlink_members_guarded > 0 unless on (job, instance) instance:onlink_stale
+        for: 2m
         labels:
           severity: critical
         annotations:
@@ -442,7 +501,9 @@ groups:
           description: '{{ $labels.instance }} lacks {{ $value }} routes, so it does not reach these subnets. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkRoutesMissing.md
       - alert: OnlinkRouteConflict
-        expr: sum by (job, instance, reason) (onlink_route_conflicts) > 0
+        expr: |-
+          sum by (job, instance, reason) (onlink_route_conflicts) > 0
+          unless on (job, instance) instance:onlink_stale
         for: 5m
         labels:
           severity: warning
@@ -469,13 +530,16 @@ groups:
           description: '{{ $value | humanizePercentage }} of the route updates on {{ $labels.instance }} fail. Routes may be missing or outdated. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkReconcileErrors.md
       - alert: OnlinkReconcileStalled
-        expr: time() - onlink_reconcile_last_success_timestamp_seconds > 120
-        for: 1m
+        # With the default of resync, the status reports a hanging loop at the same age.
+        expr: onlink_reconcile_last_success_age_seconds > 210 unless on (job, instance) instance:onlink_stale
+        for: 2m
         labels:
           severity: critical
         annotations:
           summary: 'A host has stopped updating its routes.'
-          description: '{{ if gt $value 1e9 }}{{ $labels.instance }} has not updated its routes since it started{{ else }}{{ $labels.instance }} last updated its routes {{ $value | humanizeDuration }} ago{{ end }}; it should do so every 30 s. Existing routes stay. First: onlink status'
+          description: >-
+            {{ $labels.instance }} has not updated its routes for {{ $value | humanizeDuration }}; it should do so every
+            30 s. Existing routes stay. First: onlink status
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkReconcileStalled.md
       - alert: OnlinkNetlinkOverruns
         expr: increase(onlink_netlink_overruns_total[15m]) > 5
@@ -497,8 +561,8 @@ groups:
           description: 'In job {{ $labels.job }}, 1 % of the changes take longer than {{ $value | humanizeDuration }} to reach the kernel. New hosts are reachable late. First: look for overloaded hosts.'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkConvergenceSlow.md
       - alert: OnlinkTunnelDown
-        expr: onlink_tunnel_up == 0
-        for: 1m
+        expr: onlink_tunnel_up == 0 unless on (job, instance) instance:onlink_stale
+        for: 2m
         labels:
           severity: critical
         annotations:
@@ -590,7 +654,7 @@ groups:
           description: 'Between {{ $labels.instance }} and {{ with $labels.peer }}{{ . }}{{ else }}{{ $value }} peers{{ end }} the packet guard drops traffic, probably because it comes from an address other than the node IP. First: onlink paths'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkPathGuardDrops.md
       - alert: OnlinkProbesDown
-        expr: onlink_probe_up == 0
+        expr: onlink_probe_up == 0 unless on (job, instance) instance:onlink_stale
         for: 15m
         labels:
           severity: warning
@@ -599,8 +663,10 @@ groups:
           description: '{{ $labels.instance }} has had no probe socket on its tunnel for 15 minutes. Its broken paths are not noticed, and get no fallback. First: journalctl -u onlink -n 50'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkProbesDown.md
       - alert: OnlinkSubnetContested
-        expr: max by (job) (sum by (job, instance) (onlink_claims_rejected{reason=~"contested|own_subnet"})) > 0
-        for: 1m
+        expr: |-
+          max by (job) (sum by (job, instance) (onlink_claims_rejected{reason=~"contested|own_subnet"})
+            unless on (job, instance) instance:onlink_stale) > 0
+        for: 2m
         labels:
           severity: critical
         annotations:
@@ -608,7 +674,9 @@ groups:
           description: 'In job {{ $labels.job }}, {{ $value }} subnets are claimed twice. The host with the newer claim is unreachable there. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkSubnetContested.md
       - alert: OnlinkClaimRejected
-        expr: max by (job, reason) (onlink_claims_rejected{reason!~"contested|own_subnet"}) > 0
+        expr: |-
+          max by (job, reason) (
+            onlink_claims_rejected{reason!~"contested|own_subnet"} unless on (job, instance) instance:onlink_stale) > 0
         for: 5m
         labels:
           severity: warning
@@ -632,7 +700,9 @@ groups:
             increase(onlink_gossip_unknown_key_total[5m])
             unless on (job, instance) (min_over_time(onlink_members{state="alive"}[5m]) == 0 and on (job) onlink_members{state="alive"} > 0)
           ) > 0
-          or group by (job, address) (onlink_gossip_retired_key)
+          or group by (job, address) (
+            onlink_gossip_retired_key unless timestamp(onlink_gossip_retired_key)
+              <= on (job, instance) group_left () instance:onlink_stale:timestamp)
         for: 10m
         labels:
           severity: warning
@@ -641,7 +711,7 @@ groups:
           description: '{{ $labels.address }} in job {{ $labels.job }} encrypts gossip with an unknown or retired key, so it cannot be a member. If it is new, its image is outdated. First: onlink status on that host.'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkKeyLeftBehind.md
       - alert: OnlinkKeyFileBad
-        expr: onlink_gossip_key_file_bad == 1
+        expr: onlink_gossip_key_file_bad == 1 unless on (job, instance) instance:onlink_stale
         for: 5m
         labels:
           severity: warning
@@ -650,7 +720,7 @@ groups:
           description: '{{ $labels.instance }} cannot use its key file: it is missing, malformed or readable by others. The previous keys stay in effect, but the agent would not start again. First: ls -l /etc/onlink/key'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkKeyFileBad.md
       - alert: OnlinkUnsealed
-        expr: onlink_gossip_sealed == 0
+        expr: onlink_gossip_sealed == 0 unless on (job, instance) instance:onlink_stale
         for: 15m
         labels:
           severity: warning
@@ -661,7 +731,7 @@ groups:
       - alert: OnlinkHostObstacle
         # An obstacle that breaks a path raises a critical alert, which is enough.
         expr: |-
-          onlink_host_obstacles > 0
+          onlink_host_obstacles > 0 unless on (job, instance) instance:onlink_stale
           unless (onlink_host_obstacles{kind=~"firewall_input|rp_filter|source|shadowed"}
             and on (job, instance) (instance:onlink_pair_faults:cause{kind=~"blocked|one_way|guard_drops"} or instance:onlink_alone))
         for: 15m
@@ -672,7 +742,7 @@ groups:
           description: 'On {{ $labels.instance }}, {{ $value }} settings or rules block mesh traffic or may do so ({{ $labels.kind }}). First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkHostObstacle.md
       - alert: OnlinkGuardMissing
-        expr: max by (job, instance) (onlink_guard_active) == 0
+        expr: max by (job, instance) (onlink_guard_active) == 0 unless on (job, instance) instance:onlink_stale
         for: 5m
         labels:
           severity: critical
@@ -681,8 +751,8 @@ groups:
           description: '{{ $labels.instance }} accepts tunnel packets from anyone who can reach it. First: onlink status'
           runbook_url: https://onlink.example/grafana/runbooks/OnlinkGuardMissing.md
       - alert: OnlinkAccessMissing
-        expr: onlink_access_active == 0
-        for: 1m
+        expr: onlink_access_active == 0 unless on (job, instance) instance:onlink_stale
+        for: 2m
         labels:
           severity: critical
         annotations:
@@ -719,7 +789,9 @@ groups:
       - alert: OnlinkSubnetsLow
         # This warning and the next one do not begin after the critical alert of an empty pool, but they go on beside it.
         expr: |-
-          min by (job, range) (onlink_pool_free{kind="subnets"} <= round(0.1 * (onlink_pool_size > 1)))
+          min by (job, range) (
+            onlink_pool_free{kind="subnets"} <= round(0.1 * (onlink_pool_size > 1))
+            unless on (job, instance) instance:onlink_stale)
           unless on (job) (instance:onlink_without_subnet unless on (job) ALERTS{alertname="OnlinkSubnetsLow", alertstate="firing"})
         for: 15m
         labels:
@@ -731,7 +803,8 @@ groups:
       - alert: OnlinkSeedsGone
         # Old hosts may keep old seeds. One host with a live seed shows that the settings for new hosts are updated.
         expr: |-
-          max by (job) (onlink_seeds_alive unless on (job, instance) instance:onlink_stranger) == 0
+          max by (job) (
+            onlink_seeds_alive unless on (job, instance) (instance:onlink_stranger or instance:onlink_stale)) == 0
         for: 15m
         labels:
           severity: warning
@@ -742,6 +815,7 @@ groups:
       - alert: OnlinkAddressesLow
         expr: |-
           min by (job, instance, range) (onlink_pool_free{kind="addresses"} <= round(0.1 * (onlink_pool_size > 1)))
+          unless on (job, instance) instance:onlink_stale
           unless on (job, instance) (
             onlink_pool_free{kind="addresses"} == 0 and on (job, instance) onlink_problems{code="workload"}
             unless on (job, instance) ALERTS{alertname="OnlinkAddressesLow", alertstate="firing"})
@@ -777,6 +851,7 @@ groups:
         # This rule covers every error that no other alert reports, so it must stay the last one. A pending alert counts too.
         expr: |-
           onlink_problems > 0
+          unless timestamp(onlink_problems) <= on (job, instance) group_left () instance:onlink_stale:timestamp
           unless on (job, instance) instance:onlink_stranger
           unless (
             onlink_problems{code=~"peer_silent|isolated|no_seed"} and on (job) (

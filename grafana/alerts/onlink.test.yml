@@ -41,9 +41,9 @@ tests:
       - { series: 'onlink_reconciles_total{job="onlink", instance="a", result="error"}', values: '0x200' }
       - { series: 'onlink_reconciles_total{job="onlink", instance="b", result="error"}', values: '0x200' }
       - { series: 'onlink_reconciles_total{job="onlink", instance="c", result="error"}', values: '0x200' }
-      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="a"}', values: '0+30x200' }
-      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="b"}', values: '0+30x200' }
-      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="c"}', values: '0+30x200' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="a"}', values: '25x200' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="b"}', values: '25x200' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="c"}', values: '25x200' }
       - { series: 'onlink_paths{job="onlink", instance="a", verdict="ok"}', values: '2x200' }
       - { series: 'onlink_paths{job="onlink", instance="a", verdict="protocol_4_dropped"}', values: '0x200' }
       - { series: 'onlink_paths{job="onlink", instance="a", verdict="one_way"}', values: '0x200' }
@@ -655,7 +655,7 @@ tests:
       - { series: 'onlink_route_conflicts{job="onlink", instance="a", reason="foreign_proto"}', values: '1x200' }
       - { series: 'onlink_reconciles_total{job="onlink", instance="a", result="ok"}', values: '1+1x200' }
       - { series: 'onlink_reconciles_total{job="onlink", instance="a", result="error"}', values: '0x200' }
-      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="a"}', values: '0+30x200' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="a"}', values: '25x200' }
     promql_expr_test:
       - eval_time: 30m
         expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
@@ -682,7 +682,7 @@ tests:
       - { series: 'onlink_route_conflicts{job="onlink", instance="a", reason="foreign_proto"}', values: '1x60' }
       - { series: 'onlink_reconciles_total{job="onlink", instance="a", result="ok"}', values: '1x60' }
       - { series: 'onlink_reconciles_total{job="onlink", instance="a", result="error"}', values: '0x60' }
-      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="a"}', values: '0x60' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="a"}', values: '0+30x60' }
     promql_expr_test:
       - eval_time: 10m
         expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
@@ -693,7 +693,7 @@ tests:
     interval: 30s
     input_series:
       - { series: 'up{job="onlink", instance="a"}', values: '1x200' }
-      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="a"}', values: '0x60' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="a"}', values: '0+30x60' }
     alert_rule_test:
       - eval_time: 10m
         alertname: OnlinkReconcileStalled
@@ -701,7 +701,9 @@ tests:
           - exp_labels: { severity: 'critical', job: 'onlink', instance: 'a' }
             exp_annotations:
               summary: 'A host has stopped updating its routes.'
-              description: 'a last updated its routes 10m 0s ago; it should do so every 30 s. Existing routes stay. First: onlink status'
+              description: >-
+                a has not updated its routes for 10m 0s; it should do so every 30 s. Existing routes stay.
+                First: onlink status
               runbook_url: https://onlink.example/grafana/runbooks/OnlinkReconcileStalled.md
     promql_expr_test:
       - eval_time: 10m
@@ -710,7 +712,7 @@ tests:
   - name: OnlinkReconcileStalled is silent while routes are updated every 30 s
     interval: 30s
     input_series:
-      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="a"}', values: '0+30x200' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="a"}', values: '25x200' }
     promql_expr_test:
       - { eval_time: 4m, expr: 'ALERTS{alertname="OnlinkReconcileStalled", alertstate="firing"}', exp_samples: [] }
       - { eval_time: 12m, expr: 'ALERTS{alertname="OnlinkReconcileStalled", alertstate="firing"}', exp_samples: [] }
@@ -1965,7 +1967,9 @@ tests:
       - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
       - { series: 'onlink_build_info{job="onlink", instance="a", version="1"}', values: '1x5 stale' }
       - { series: 'onlink_build_info{job="onlink", instance="a", version="2"}', values: '_x6 1x14' }
-      - { series: 'process_start_time_seconds{job="onlink", instance="a"}', values: '0x2 170x2 350x14' }
+      # The host's clock is a day fast.
+      - { series: 'process_start_time_seconds{job="onlink", instance="a"}', values: '86400x2 86570x2 86750x14' }
+      - { series: 'onlink_uptime_seconds{job="onlink", instance="a"}', values: '0+60x2 10+60x2 10+60x14' }
       - { series: 'onlink_host_gone{job="onlink", instance="a", node="b"}', values: '_x8 1 stale' }
       - { series: 'onlink_member_events_total{job="onlink", instance="a", event="fail"}', values: '0x7 1x6 2x5' }
     promql_expr_test:
@@ -2067,3 +2071,139 @@ tests:
         expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
         exp_samples:
           - { labels: '{alertname="OnlinkAgentDown", instance="c"}', value: 1 }
+  # In the following tests, series end without a staleness marker, as with a collector on each host.
+  - name: nothing fires if a host is switched off after its agent has left
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x30' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x30' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x30' }
+      - { series: 'onlink_members{job="onlink", instance="a", state="alive"}', values: '1x4 0x25' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x4 0 0 0' }
+      - { series: 'onlink_members{job="onlink", instance="b", state="alive"}', values: '1x4 stale' }
+    promql_expr_test:
+      - { eval_time: 12m, expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', exp_samples: [] }
+  - name: the last sample of a host raises no alert with a short wait
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x30' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x30' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x30' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x2' }
+      - { series: 'onlink_tunnel_up{job="onlink", instance="b"}', values: '1 1 0' }
+      - { series: 'onlink_members_guarded{job="onlink", instance="b"}', values: '0 0 1' }
+      - { series: 'onlink_access_active{job="onlink", instance="b", mode="enforce"}', values: '1 1 0' }
+      - { series: 'onlink_claims_rejected{job="onlink", instance="b", reason="contested"}', values: '0 0 1' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="b"}', values: '10x2' }
+      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="b"}', values: '0+30x2' }
+    promql_expr_test:
+      - { eval_time: 8m, expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', exp_samples: [] }
+  - name: faults of two minutes raise no alert after their host is switched off
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x30' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x30' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x30' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="a", hash="new"}', values: '1x30' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x4' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x4' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k1"}', values: '1x4' }
+      - { series: 'onlink_loop_lag_seconds{job="onlink", instance="b", loop="gossip"}', values: '2x4' }
+      - { series: 'onlink_routes_desired{job="onlink", instance="b"}', values: '2x4' }
+      - { series: 'onlink_routes_installed{job="onlink", instance="b"}', values: '0x4' }
+      - { series: 'onlink_route_conflicts{job="onlink", instance="b", reason="foreign_proto"}', values: '1x4' }
+      - { series: 'onlink_claims_rejected{job="onlink", instance="b", reason="malformed"}', values: '1x4' }
+      - { series: 'onlink_gossip_key_file_bad{job="onlink", instance="b"}', values: '1x4' }
+      - { series: 'onlink_guard_active{job="onlink", instance="b", backend="nftables"}', values: '0x4' }
+      - { series: 'onlink_paths{job="onlink", instance="b", verdict="one_way"}', values: '1x4' }
+      - { series: 'onlink_problems{job="onlink", instance="b", code="dns"}', values: '1x4' }
+      - { series: 'onlink_host_gone{job="onlink", instance="b", node="c"}', values: '1x4' }
+      - { series: 'onlink_host_without_subnet{job="onlink", instance="b", node="d"}', values: '1x4' }
+      - { series: 'onlink_service_lost{job="onlink", instance="b", name="db", node="a"}', values: '1x4' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="b", peer="a", verdict="one_way"}', values: '1x4' }
+      - { series: 'onlink_peer_relay{job="onlink", instance="b", peer="a", via="c"}', values: '1x4' }
+      - { series: 'onlink_peer_encryption{job="onlink", instance="b", peer="a", state="blocked"}', values: '1x4' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="b", hash="old"}', values: '1x4' }
+    promql_expr_test:
+      - { eval_time: 10m, expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', exp_samples: [] }
+  - name: faults of two minutes raise no alert after a reboot has ended them
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x30' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x30' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x30' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="a", hash="new"}', values: '1x30' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x4 _ 1x24' }
+      - { series: 'onlink_problems{job="onlink", instance="b", code="dns"}', values: '1x4' }
+      - { series: 'onlink_host_gone{job="onlink", instance="b", node="c"}', values: '1x4' }
+      - { series: 'onlink_host_without_subnet{job="onlink", instance="b", node="d"}', values: '1x4' }
+      - { series: 'onlink_service_lost{job="onlink", instance="b", name="db", node="a"}', values: '1x4' }
+      - { series: 'onlink_peer_verdict{job="onlink", instance="b", peer="a", verdict="one_way"}', values: '1x4' }
+      - { series: 'onlink_peer_relay{job="onlink", instance="b", peer="a", via="c"}', values: '1x4' }
+      - { series: 'onlink_peer_encryption{job="onlink", instance="b", peer="a", state="blocked"}', values: '1x4' }
+      - { series: 'onlink_membership_view_info{job="onlink", instance="b", hash="old"}', values: '1x4' }
+    promql_expr_test:
+      - { eval_time: 10m, expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', exp_samples: [] }
+  - name: OnlinkAgentDown fires without waiting for the last samples of a dead host to expire
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x30' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x30' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x30' }
+      - { series: 'onlink_host_gone{job="onlink", instance="a", node="b"}', values: '_x5 1x25' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x4' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x4' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k1"}', values: '1x4' }
+      - { series: 'onlink_reconcile_last_success_age_seconds{job="onlink", instance="b"}', values: '10x4' }
+    promql_expr_test:
+      - eval_time: 9m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentDown", instance="b"}', value: 1 }
+      - eval_time: 9m
+        expr: 'instance:onlink_state{instance="b"}'
+        exp_samples: [{ labels: 'instance:onlink_state{job="onlink", instance="b", state="down"}', value: 7 }]
+  - name: OnlinkServiceDown fires without waiting for the last samples of its instance to expire
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x30' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x30' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x30' }
+      - { series: 'onlink_service_lost{job="onlink", instance="a", name="db", node="b"}', values: '_x5 1x25' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x4' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x4' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k1"}', values: '1x4' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x4' }
+    promql_expr_test:
+      - eval_time: 9m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkServiceDown", instance="b", name="db"}', value: 1 }
+  - name: OnlinkServiceDown is silent if the last instance ends with the shutdown of a host that leaves
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x30' }
+      - { series: 'onlink_node_info{job="onlink", instance="a", node="a"}', values: '1x30' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="a", index="0", fingerprint="k1"}', values: '1x30' }
+      - { series: 'up{job="onlink", instance="b"}', values: '1x8' }
+      - { series: 'onlink_node_info{job="onlink", instance="b", node="b"}', values: '1x8' }
+      - { series: 'onlink_gossip_key_info{job="onlink", instance="b", index="0", fingerprint="k1"}', values: '1x8' }
+      - { series: 'onlink_service_instances{job="onlink", instance="b", name="db"}', values: '1x4 0x3' }
+    promql_expr_test:
+      - { eval_time: 12m, expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', exp_samples: [] }
+  - name: OnlinkAgentsAbsent fires without waiting for the last samples to expire
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x2' }
+    promql_expr_test:
+      - eval_time: 13m
+        expr: 'count without (job, severity, alertstate) (ALERTS{alertstate="firing"})'
+        exp_samples:
+          - { labels: '{alertname="OnlinkAgentsAbsent"}', value: 1 }
+  - name: OnlinkReconcileStalled is silent for an agent of 0.8.0 whose clock is an hour slow
+    interval: 30s
+    input_series:
+      - { series: 'up{job="onlink", instance="a"}', values: '1x20' }
+      - { series: 'onlink_reconcile_last_success_timestamp_seconds{job="onlink", instance="a"}', values: '-3600+30x20' }
+    promql_expr_test:
+      - { eval_time: 8m, expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', exp_samples: [] }

@@ -24,7 +24,8 @@ SHARED_SETTINGS = 17
 # The fleet gives these series its own values, or lacks them while it is healthy.
 OWN = re.compile(
     r"#|onlink_(peer_|node_info|members\{|paths|routes_(des|ins)|tunnel_up|guard_active|probe_up|gossip_sealed|problems"
-    r"|host_gone|host_without|service_|carrier_(bytes|packets)|reconcile_last|pool_|shared_|access_active)"
+    r"|host_gone|host_without|service_|carrier_(bytes|packets)|reconcile_last|pool_|shared_|access_active"
+    r"|uptime)"
 )
 COMMON = "".join(line + "\n" for line in Path(sys.argv[1]).read_text().splitlines() if not OWN.match(line))
 
@@ -67,7 +68,7 @@ def gauges(host: int, blocked: bool) -> str:
 def scrape(host: int) -> str:
     now = time.time()
     packets = int((now - START + 4 * math.sin((now - START) / 20)) * 100 * (1 + host % 7))
-    lines = [f"onlink_reconcile_last_success_timestamp_seconds {now}\n"]
+    lines = ["onlink_reconcile_last_success_age_seconds 1\n", f"onlink_uptime_seconds {now - START + 86_400 + host}\n"]
     for direction in "transmit", "receive":
         labels = f'{{carrier="ipip",direction="{direction}"}}'
         lines.append(f"onlink_carrier_packets_total{labels} {packets}\n")

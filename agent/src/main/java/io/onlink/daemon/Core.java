@@ -126,7 +126,7 @@ final class Core {
         this.watchdog =
                 new LoopWatchdog(config.resync(), ConfigFileCheck.credentials().isPresent());
         this.metrics = new AgentMetrics(version.version(), version.revision(), config.metricsPeerSeries());
-        this.passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
+        this.passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system(), System::nanoTime);
         this.convergence = new ConvergenceTimer(metrics::converged);
     }
 

@@ -14,6 +14,7 @@ import io.onlink.observe.metrics.Readings;
 import io.onlink.observe.metrics.Source;
 import java.time.InstantSource;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Turns pass reports into metrics. Any thread. */
@@ -21,6 +22,9 @@ public final class PassMetrics implements Source {
     private final AgentMetrics metrics;
     private final String tunnel;
     private final InstantSource clock;
+    private final LongSupplier nanos;
+    private final long startedAt;
+    private long succeededAt;
 
     /** Counters, and gauges that keep their last value while the kernel cannot be read. */
     private final Readings kept = new Readings();
@@ -29,11 +33,14 @@ public final class PassMetrics implements Source {
     private Status status = Status.STARTING;
     private PassReport.Members members = new PassReport.Members(0, 0, 0, 0);
 
-    /** The clock is the host's, for the time of the last successful pass. */
-    public PassMetrics(AgentMetrics metrics, String tunnel, InstantSource clock) {
+    /** The clock is the host's, for the time of the last successful pass. Ages come from {@code nanos}. */
+    public PassMetrics(AgentMetrics metrics, String tunnel, InstantSource clock, LongSupplier nanos) {
         this.metrics = metrics;
         this.tunnel = tunnel;
         this.clock = clock;
+        this.nanos = nanos;
+        this.startedAt = nanos.getAsLong();
+        this.succeededAt = startedAt;
     }
 
     public synchronized void count(PassReport report) {
@@ -46,6 +53,7 @@ public final class PassMetrics implements Source {
         kept.add(Metric.RECONCILES, 1, ok ? "ok" : "error");
         if (ok) {
             kept.set(Metric.RECONCILE_LAST_SUCCESS, clock.millis() / 1e3);
+            succeededAt = nanos.getAsLong();
         }
         kept.add(Metric.NETLINK_RESYNCS, report.overrun() ? 1 : 0);
         report.repairs().forEach(this::countDrift);
@@ -81,6 +89,9 @@ public final class PassMetrics implements Source {
     @Override
     public synchronized void measure(Readings to) {
         to.setAll(kept);
+        long now = nanos.getAsLong();
+        to.set(Metric.UPTIME, (now - startedAt) / 1e9);
+        to.set(Metric.RECONCILE_AGE, (now - succeededAt) / 1e9);
         to.set(Metric.MEMBERS, members.alive(), "alive");
         to.set(Metric.MEMBERS, members.silent(), "held");
         to.set(Metric.MEMBERS, members.left(), "left");

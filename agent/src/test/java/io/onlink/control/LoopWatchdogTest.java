@@ -2,7 +2,11 @@ package io.onlink.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.onlink.base.config.FreshHost;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,5 +41,21 @@ class LoopWatchdogTest {
         for (int i = 0; i < seconds / LoopWatchdog.CHECK_SECONDS; i++) {
             watchdog.check();
         }
+    }
+
+    @Test
+    void statusAndAlertAgreeOnWhenTheLoopHangs() throws Exception {
+        LoopWatchdog usual = new LoopWatchdog(
+                FreshHost.reader()
+                        .read(List.of("--subnet=10.42.1.0/24"), Map.of())
+                        .resync(),
+                false);
+        int tolerated = 0;
+        for (usual.check(); usual.problems().isEmpty(); usual.check()) {
+            tolerated += LoopWatchdog.CHECK_SECONDS;
+        }
+        assertThat(Path.of("../grafana/alerts/onlink.rules.yml"))
+                .content()
+                .contains("onlink_reconcile_last_success_age_seconds > " + tolerated + " ");
     }
 }

@@ -164,7 +164,7 @@ final class WiredAgent implements AutoCloseable {
         HostWatch host = new HostWatch(kernel, links, carriers, config);
         subsystems.addAll(List.of(new LoopStatus("a", config.tunnel(), false, history), guard));
         subsystems.forEach(subsystem -> observers.add(subsystem::afterPass));
-        PassMetrics passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system());
+        PassMetrics passMetrics = new PassMetrics(metrics, config.tunnel(), InstantSource.system(), System::nanoTime);
         metrics.add(passMetrics);
         observers.add(passMetrics::count);
         observers.add(new ConvergenceTimer(metrics::converged)::record);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -68,6 +69,26 @@ class AlertRulesTest {
         unknown.removeAll(Promql.catalogue());
         unknown.removeAll(Set.of("up", "ALERTS", "process_start_time_seconds"));
         assertThat(unknown).isEmpty();
+    }
+
+    /** Without a staleness marker, Prometheus repeats the last sample of a series for five minutes. */
+    @ParameterizedTest
+    @MethodSource("alerts")
+    void alertIgnoresStaleSamples(Yaml alert) {
+        String expression = alert.text("expr");
+        if (Promql.readsLastSample(expression)) {
+            assertThat(expression).contains("instance:onlink_stale");
+            assertThat(alert.text("for"))
+                    .as("a sample is stale only after 90 s")
+                    .isNotIn("0m", "1m");
+        }
+    }
+
+    @Test
+    void nothingReadsTheClockOfAHost() {
+        assertThat(Stream.concat(rules().stream().map(rule -> rule.text("expr")), Board.expressions().stream()))
+                .noneMatch(expression -> expression.contains("_timestamp_seconds"))
+                .noneMatch(expression -> expression.contains("time()") && expression.contains("process_start_time"));
     }
 
     @Test

@@ -36,11 +36,8 @@ class DashboardLintTest {
     private static final Pattern RUNBOOK = Pattern.compile("\\$\\{runbooks}/(Onlink\\w+|\\$\\{__value\\.raw})\\.md");
 
     /** Metrics of Java and the process that dashboards use. */
-    private static final Set<String> FOREIGN = Set.of(
-            "process_cpu_seconds_total",
-            "process_resident_memory_bytes",
-            "process_start_time_seconds",
-            "jvm_gc_collection_seconds_sum");
+    private static final Set<String> FOREIGN =
+            Set.of("process_cpu_seconds_total", "process_resident_memory_bytes", "jvm_gc_collection_seconds_sum");
 
     /** Lines of Grafana's grid that fit below two lines of controls in a window of 800 pixels. */
     private static final int FIRST_SCREEN = 16;
@@ -110,6 +107,7 @@ class DashboardLintTest {
         Yaml source = board.variables().get(0);
         assertThat(source.text("type") + source.text("query") + source.text("label"))
                 .isEqualTo("datasourceprometheusData source");
+        assertThat(source.at("current").map()).isEqualTo(Map.of("text", "default", "value", "default"));
         for (Yaml variable : board.variables().subList(1, 3)) {
             assertThat(variable.text("type")).isEqualTo("query");
             assertThat(variable.text("label")).isIn("Job", "Host");
@@ -446,12 +444,32 @@ class DashboardLintTest {
                 .containsExactly(GREY);
     }
 
+    /** Grafana shows the last value of a series even if that series has ended long ago. */
+    @ParameterizedTest
+    @MethodSource("panels")
+    void legendShowsNoLastValue(Panel panel) {
+        assertThat(panel.json().list("options", "legend", "calcs"))
+                .extracting(Yaml::value)
+                .doesNotContain("last", "lastNotNull");
+    }
+
+    @ParameterizedTest
+    @MethodSource("panels")
+    void presentStateLeavesOutStaleHosts(Panel panel) {
+        assertThat(panel.targets())
+                .filteredOn(target -> Boolean.TRUE.equals(target.at("instant").value()))
+                .extracting(target -> target.text("expr"))
+                .filteredOn(Promql::readsLastSample)
+                .allMatch(expression -> expression.contains("instance:onlink_stale"));
+    }
+
     @Test
     void unreachableHostGetsNoZero() {
         assertThat(panels())
                 .filteredOn(panel -> !panel.title().matches("State|Down|Hosts down"))
                 .flatExtracting(Panel::expressions)
-                .noneMatch(Pattern.compile("vector\\(|count\\(up\\{[^}]*}\\)").asPredicate());
+                .noneMatch(Pattern.compile("vector\\(|count\\(up\\{[^}]*}( unless [^}]*})?\\)")
+                        .asPredicate());
     }
 
     /** The job "All" matches every job of a Prometheus. */

@@ -32,6 +32,13 @@ final class Promql {
         return uses;
     }
 
+    /** Whether the expression selects a scraped series without a range. */
+    static boolean readsLastSample(String expression) {
+        return SERIES.matcher(expression)
+                .results()
+                .anyMatch(use -> !use.group(1).equals("ALERTS") && !expression.startsWith("[", use.end()));
+    }
+
     /** The recorded series in an expression. */
     static Set<String> recorded(String expression) {
         return RECORDED.matcher(expression)

@@ -46,8 +46,9 @@ class PassMetricsTest {
 
     private final FakeKernel kernel = new FakeKernel("172.16.165.33/24", true);
     private final AgentMetrics metrics = new AgentMetrics("0", "0", 128);
-    private final PassMetrics passMetrics =
-            new PassMetrics(metrics, "tunl0", InstantSource.fixed(Instant.parse("2026-01-02T03:04:05.250Z")));
+    private long nanos = -7;
+    private final PassMetrics passMetrics = new PassMetrics(
+            metrics, "tunl0", InstantSource.fixed(Instant.parse("2026-01-02T03:04:05.250Z")), () -> nanos);
     private PeerView before = PeerView.EMPTY;
 
     PassMetricsTest() {
@@ -96,6 +97,17 @@ class PassMetricsTest {
                         "onlink_reconcile_duration_seconds_bucket{trigger=\"event\",le=\"0.005\"} 0",
                         "onlink_reconcile_duration_seconds_bucket{trigger=\"event\",le=\"0.025\"} 1",
                         "onlink_reconcile_duration_seconds_sum{trigger=\"event\"} 0.02");
+    }
+
+    @Test
+    void agesDoNotDependOnTheWallClock() throws KernelException {
+        nanos += 2_000_000_000L;
+        assertThat(shown("onlink_reconcile_last_success_age_seconds")).containsExactly(" 2.0");
+        pass("startup", B_AND_C);
+        nanos += 3_000_000_000L;
+        passMetrics.count(report("timer", PeerView.EMPTY, null, false));
+        assertThat(shown("onlink_reconcile_last_success_age_seconds")).containsExactly(" 3.0");
+        assertThat(shown("onlink_uptime_seconds")).containsExactly(" 5.0");
     }
 
     @Test

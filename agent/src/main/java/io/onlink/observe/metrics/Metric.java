@@ -25,6 +25,7 @@ public enum Metric {
             Label.open("node"),
             Label.open("node_ip"),
             Label.open("subnet")),
+    UPTIME(Type.GAUGE, "onlink_uptime_seconds", "Time since the agent's start, by a monotonic clock"),
     PROBLEMS(
             Type.GAUGE,
             "onlink_problems",
@@ -155,6 +156,10 @@ public enum Metric {
             Type.GAUGE,
             "onlink_reconcile_last_success_timestamp_seconds",
             "End of the last pass without an error, by the host's clock; 0 before the first"),
+    RECONCILE_AGE(
+            Type.GAUGE,
+            "onlink_reconcile_last_success_age_seconds",
+            "Time since the last pass without an error, or since the agent's start, by a monotonic clock"),
     NETLINK_OVERRUNS(
             Type.COUNTER,
             "onlink_netlink_overruns_total",
@@ -320,7 +325,7 @@ public enum Metric {
     GUARD_DROPPED(
             Type.COUNTER,
             "onlink_guard_dropped_packets_total",
-            "Packets that the packet guard dropped; starts at 0 when the guard is created again",
+            "Packets that the packet guard dropped",
             new Label(
                     "reason",
                     Arrays.stream(DropReason.values()).map(DropReason::label).toList())),

@@ -30,7 +30,7 @@ class AgentReportTest {
     private final DrivenAgent driven;
     private Instant wall = Instant.EPOCH;
     private final AgentMetrics metrics = new AgentMetrics("0", "0", 128);
-    private final PassMetrics passMetrics = new PassMetrics(metrics, "tunl0", () -> wall);
+    private final PassMetrics passMetrics = new PassMetrics(metrics, "tunl0", () -> wall, System::nanoTime);
     private final History history = new History(InstantSource.system());
     private final HistoryRecorder recorder = new HistoryRecorder(history, new ChangeAttribution());
 
@@ -86,7 +86,7 @@ class AgentReportTest {
         peersButAForeignRouteInTheWayOfB();
         step(31);
         assertThat(shown("onlink_reconciles_total")).containsExactly("onlink_reconciles_total{result=\"ok\"} 2.0");
-        assertThat(shown("onlink_reconcile_last_success"))
+        assertThat(shown("onlink_reconcile_last_success_timestamp"))
                 .containsExactly("onlink_reconcile_last_success_timestamp_seconds 32.0");
         assertThat(shown("onlink_route_conflicts"))
                 .containsExactly("onlink_route_conflicts{reason=\"foreign_proto\"} 1.0");
@@ -95,7 +95,7 @@ class AgentReportTest {
         driven.kernel.deleteRoute("10.42.3.0/24");
         step(1);
         assertThat(shown("onlink_reconciles_total{result=\"error\"}")).hasSize(1);
-        assertThat(shown("onlink_reconcile_last_success"))
+        assertThat(shown("onlink_reconcile_last_success_timestamp"))
                 .containsExactly("onlink_reconcile_last_success_timestamp_seconds 32.0");
     }
 
