@@ -1,4 +1,4 @@
-# "onlink monitoring --webhook URL" adds this service to compose.yaml.
+# "onlink monitoring --webhook URL" adds this service and its volume to compose.yaml.
 services:
   alertmanager:
     image: docker.io/prom/alertmanager:v0.33.1
@@ -13,4 +13,10 @@ services:
     volumes:
       # The file has the webhook's URL, so only its owner may enter the directory around it.
       - ./alertmanager/alertmanager.yml:/etc/alertmanager/alertmanager.yml:ro,z
+      - alertmanager:/alertmanager
     restart: always
+
+volumes:
+  # The silences must outlast the container.
+  alertmanager:
+    name: onlink-monitoring_alertmanager

@@ -149,7 +149,7 @@ record Notifications(Kind kind, URI url) {
         if (kind == Kind.WEBHOOK) {
             files.put(ALERTMANAGER_FILE, template.apply("alertmanager.yml").replace(EXAMPLE, quoted(url.toString())));
             String service = template.apply("alertmanager.compose.yaml").replaceFirst("(?s).*\nservices:\n", "");
-            files.computeIfPresent("compose.yaml", (name, text) -> text.replace("\nvolumes:", service + "\nvolumes:"));
+            files.computeIfPresent("compose.yaml", (name, text) -> text.replace("\nvolumes:\n", service));
         }
     }
 
