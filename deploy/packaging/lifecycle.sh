@@ -11,16 +11,18 @@ control() {
 
 # A package that was built on another processor has no class archive.
 write_class_archive() {
-    [ -z "${DPKG_ROOT:-}" ] && [ ! -e /usr/lib/onlink/cds ] || return 0
-    mkdir -m 755 /usr/lib/onlink/cds
-    touch /usr/lib/onlink/cds/written-here
+    [ -z "${DPKG_ROOT:-}" ] && [ ! -e /usr/libexec/onlink/cds ] || return 0
+    mkdir -m 755 /usr/libexec/onlink/cds
+    touch /usr/libexec/onlink/cds/written-here
     (umask 022 && JAVA_HOME='' ONLINK_CDS_DUMP=1 timeout 300 /usr/bin/onlink >/dev/null 2>&1) ||
         echo "onlink: there is no class archive, so starts are slower; to try again, run 'ONLINK_CDS_DUMP=1 onlink'" >&2
 }
 
-# Java may not notice that the archive is for other jars.
+# Java may not notice that the archive is for other jars. The second directory is that of 0.8.0.
 remove_class_archive() {
-    [ ! -e "${DPKG_ROOT:-}/usr/lib/onlink/cds/written-here" ] || rm -r "${DPKG_ROOT:-}/usr/lib/onlink/cds"
+    for home in "${DPKG_ROOT:-}/usr/libexec/onlink" "${DPKG_ROOT:-}/usr/lib/onlink"; do
+        [ ! -e "$home/cds/written-here" ] || rm -r "$home/cds"
+    done
 }
 
 # The arguments of the later scripts do not tell an installation from an upgrade.
@@ -34,10 +36,14 @@ before_upgrade() { remove_class_archive; }
 # An upgrade restarts only an agent that runs: a host that has left the mesh stays out of it.
 after_unpacking() {
     write_class_archive
+    # In the other cases, systemd creates the user at its first boot.
+    if [ -z "${DPKG_ROOT:-}" ] && command -v systemd-sysusers >/dev/null; then
+        /usr/libexec/onlink/bin/onlink-units prepare-service onlink.conf ||
+            echo "onlink: the service may be unable to start; see above, and run 'onlink doctor'" >&2
+    fi
     systemd_runs || return 0
     action=try-restart
     if [ -e /run/onlink.installing ]; then action=start && rm /run/onlink.installing; fi
-    systemctl --system daemon-reload || true
     control "$action" onlink.service
     # That unit must not go on with the jars of the old version.
     control try-restart onlink-containers.service
@@ -64,9 +70,7 @@ before_removal() {
     remove_class_archive
 }
 
+# The user stays, because its number may still own files.
 after_removal() {
-    systemd_runs || return 0
-    systemctl --system daemon-reload || true
-    # systemd leaves this link behind.
-    [ ! -L /run/onlink ] || rm /run/onlink
+    if systemd_runs; then systemctl --system daemon-reload || true; fi
 }

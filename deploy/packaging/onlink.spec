@@ -38,11 +38,12 @@ cp -a "%{_topdir}/files/." "%{buildroot}"
 # Without /etc/onlink: rpm would rename the settings when it removes the package.
 %config(noreplace) /etc/iproute2/rt_protos.d/onlink.conf
 /usr/bin/onlink
-/usr/lib/onlink
 /usr/lib/systemd/system/cloud-init.target.wants/onlink-join.service
 /usr/lib/systemd/system/multi-user.target.wants/onlink-access.service
 /usr/lib/systemd/system/libpod-.scope.d
 /usr/lib/systemd/system/onlink*
+/usr/lib/sysusers.d/onlink.conf
+/usr/libexec/onlink
 /usr/share/bash-completion/completions/onlink
 /usr/share/zsh/site-functions/_onlink
 %doc /usr/share/doc/onlink

@@ -7,24 +7,27 @@ make_man_pages() {
 }
 
 # install_files ROOT NAME: Debian and the rpm distributions have different names for zsh's directory.
+# SELinux labels programs in /usr/lib as libraries. Java would then stay in systemd's domain, without executable memory.
 install_files() {
   local file completion=(agent/target/commands/table.sh deploy/completion/candidates.sh)
-  mkdir -p "$1"/usr/{bin,lib/{onlink,systemd/system},share/{doc/onlink,bash-completion/completions,"zsh/$2"}}
+  mkdir -p "$1"/usr/{bin,libexec/onlink,lib/systemd/system,share/{doc/onlink,bash-completion/completions,"zsh/$2"}}
   for file in "$WORK/$ARCH"/onlink/*; do
     case ${file##*/} in
-      bin | cds | jre | lib | native) cp -a "$file" "$1/usr/lib/onlink/" ;;
+      bin | cds | jre | lib | native) cp -a "$file" "$1/usr/libexec/onlink/" ;;
       *) cp -a "$file" "$1/usr/share/doc/onlink/" ;;
     esac
   done
-  ln -s ../lib/onlink/bin/onlink "$1/usr/bin/onlink"
+  ln -s ../libexec/onlink/bin/onlink "$1/usr/bin/onlink"
   for file in deploy/systemd/onlink*; do
-    sed 's,/opt/onlink/bin/onlink ,/usr/bin/onlink ,; s,/opt/onlink/,/usr/lib/onlink/,' "$file" >"$1/usr/lib/systemd/system/${file##*/}"
+    sed 's,/opt/onlink/bin/onlink ,/usr/bin/onlink ,; s,/opt/onlink/,/usr/libexec/onlink/,' "$file" \
+      >"$1/usr/lib/systemd/system/${file##*/}"
   done
   cp -r deploy/systemd/libpod-.scope.d "$1/usr/lib/systemd/system/"
   mkdir "$1"/usr/lib/systemd/system/{multi-user,cloud-init}.target.wants
   ln -s ../onlink-join.service "$1/usr/lib/systemd/system/cloud-init.target.wants/"
   ln -s ../onlink-access.service "$1/usr/lib/systemd/system/multi-user.target.wants/"
   install -Dm 644 deploy/iproute2-onlink.conf "$1/etc/iproute2/rt_protos.d/onlink.conf"
+  install -Dm 644 deploy/sysusers-onlink.conf "$1/usr/lib/sysusers.d/onlink.conf"
   cat "${completion[@]}" deploy/completion/bash.sh >"$1/usr/share/bash-completion/completions/onlink"
   cat - "${completion[@]}" deploy/completion/body.zsh <<<'#compdef onlink' >"$1/usr/share/zsh/$2/_onlink"
   install -Dm 644 deploy/onlink.yaml -t "$1/usr/share/doc/onlink/examples"

@@ -27,10 +27,12 @@ claim_user_commands() {
   stop_process "$STARTED"
   for command in invite leave 'set hold=2m' 'key rotate'; do claim "$command needs root" user 77 "$command" 'as root'; done
   claim "the socket has no such page either" prints a "$AS_USER curl -s -X POST --unix-socket $SOCKET http://agent/v1/leave" 'no such page'
+  claim "the user can enter neither directory of the agent" \
+    at a "$AS_USER test ! -x /run/onlink -a ! -x /var/lib/onlink"
   claim "the user cannot replace the socket" ends_with 1 'Permission denied' enter a "$AS_USER rm $SOCKET"
 
   at a 'systemctl stop onlink'
-  claim "a stopped agent is named" user 69 status 'no agent serves'
+  claim "a stopped agent is named" user 69 status 'no agent is running'
   claim "its host still answers a ping" prints b 'onlink ping a' 'its kernel answers'
   at a 'systemctl start onlink'
   await "A is back" is_ok a

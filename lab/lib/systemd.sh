@@ -147,6 +147,12 @@ service_ended_with() {
   service_has "$1" ActiveState inactive && service_has "$1" ExecMainCode 1 && service_has "$1" ExecMainStatus "$2"
 }
 
+# has_static_user HOST: whether the service's directories are no links, and belong to the user of /etc/passwd.
+has_static_user() {
+  at "$1" "uid=\$(sed -n 's/^onlink:x:\([0-9]*\):.*/\1/p' /etc/passwd); test -S /run/onlink-users/users.sock
+    ! find /run/onlink /run/onlink-users /var/lib/onlink -type l -o ! -uid \"\${uid:?}\" | grep ."
+}
+
 # rotated_by LINE HOST...: whether LINE on the first host gives a new mesh key to exactly these hosts, and they keep no other one.
 rotated_by() {
   local host old new

@@ -24,6 +24,7 @@
         <include>deploy/compose.yaml</include>
         <include>deploy/onlink-access@.service</include>
         <include>deploy/iproute2-onlink.conf</include>
+        <include>deploy/sysusers-onlink.conf</include>
         <include>deploy/kubernetes/*.yaml</include>
         <include>deploy/networkmanager/*</include>
         <include>deploy/systemd/**</include>

@@ -23,8 +23,8 @@ public record AgentLocation(Path runDir, Path stateDir, String tunnel) {
     }
 
     /**
-     * The socket that all local users may use. systemd hides the service's run directory from them, so {@code onlink-users.service}
-     * creates a second directory beside it.
+     * The socket that all local users may use. They cannot enter the service's run directory, so
+     * {@code onlink-users.service} creates a second directory beside it.
      */
     public Path usersSocket() {
         Path beside = Path.of(runDir + "-users");

@@ -108,7 +108,7 @@ public final class ResetCommand {
             deleteIfEmpty(Path.of(Setting.STATE_DIR.defaultText()));
         }
         // A package owns the directory of the settings, and the next key is copied there.
-        if (isDefault && Files.notExists(Path.of("/usr/lib/onlink"))) {
+        if (isDefault && Files.notExists(Path.of("/usr/libexec/onlink"))) {
             deleteIfEmpty(settings.file().resolveSibling(""));
         }
         return call.written(undone ? 0 : ExitException.UNAVAILABLE);
@@ -159,7 +159,7 @@ public final class ResetCommand {
         return !seeds.isEmpty() && NodeIp.of(config).filter(seeds::contains).isPresent();
     }
 
-    /** systemd makes the state directory a link. */
+    /** The state directory is a link until the service has replaced a running agent of 0.8.0. */
     private static void deleteIfEmpty(Path directory) {
         try {
             Files.delete(directory.toRealPath());

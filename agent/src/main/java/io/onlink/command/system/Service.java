@@ -134,7 +134,7 @@ public final class Service {
                         + "; leave this setting out, or give --config with another file and start the agent yourself");
     }
 
-    /** Installs the systemd units and the command {@code onlink} from Onlink's archive, unless the service exists. */
+    /** Installs the units, their user and the command {@code onlink} from the archive, unless the service exists. */
     public static void install(PrintStream out) throws ExitException {
         Path home = archive().orElse(null);
         if (home == null || isInstalled()) {
@@ -155,9 +155,9 @@ public final class Service {
             HostFiles.link(command, home.resolve("bin/onlink"));
         }
         Path protocol = Path.of("/etc/iproute2/rt_protos.d/onlink.conf");
-        Undo.note("iproute2", "[ -e /usr/lib/onlink ] || rm -f " + protocol);
+        Undo.note("iproute2", "[ -e /usr/libexec/onlink ] || rm -f " + protocol);
         HostFiles.update(protocol, HostFiles.readUtf8(home.resolve("deploy/iproute2-onlink.conf")));
-        Programs.run("systemctl", "daemon-reload").orThrow("install the service");
+        Programs.step("prepare-service").orThrow("install the service");
         out.println("installed the service " + NAME + " and " + command);
     }
 

@@ -32,7 +32,7 @@ public final class ServiceAccess {
     public static Optional<Problem> problem(Config config) {
         Path settings = Path.of(config.text(Setting.CONFIG));
         return settings.equals(ConfigReader.DEFAULT_FILE)
-                        && Service.state("DynamicUser").equals("yes")
+                        && Service.state("User").equals(Service.NAME)
                 ? Stream.of(Optional.of(settings), config.authority(), config.grant())
                         .flatMap(file -> file.flatMap(ServiceAccess::problem).stream())
                         .findFirst()
@@ -84,7 +84,10 @@ public final class ServiceAccess {
         boolean directory = Files.isDirectory(path);
         boolean byGroup = !Files.getAttribute(path, "unix:gid").equals(0)
                 && mode.contains(directory ? PosixFilePermission.GROUP_EXECUTE : PosixFilePermission.GROUP_READ);
-        return !byGroup
+        boolean byOwner = Files.getOwner(path).getName().equals(Service.NAME)
+                && mode.contains(directory ? PosixFilePermission.OWNER_EXECUTE : PosixFilePermission.OWNER_READ);
+        return !byOwner
+                && !byGroup
                 && !mode.contains(directory ? PosixFilePermission.OTHERS_EXECUTE : PosixFilePermission.OTHERS_READ);
     }
 

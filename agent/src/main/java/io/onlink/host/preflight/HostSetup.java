@@ -32,7 +32,6 @@ import io.onlink.linux.model.Route;
 import io.onlink.linux.rtnetlink.LinuxKernel;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -246,10 +245,6 @@ public final class HostSetup {
     /** Creates the directory for the Unix socket through which the command line controls the agent. */
     public static void prepareRunDir(Path directory) throws ExitException {
         try {
-            if (Files.isSymbolicLink(directory) && Files.notExists(directory)) {
-                // systemd leaves this dangling symbolic link behind when the agent's service stops.
-                Files.delete(directory);
-            }
             AtomicFiles.makeDirectory(directory);
         } catch (AccessDeniedException e) {
             throw noPermission(directory, Privileges.read().fileDenied());

@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files in {@code deploy} that users install fit the code. */
 class DeployedFilesTest {
@@ -96,11 +98,11 @@ class DeployedFilesTest {
         assertThat("/var/lib/" + unit().get("StateDirectory")).isEqualTo(Setting.STATE_DIR.defaultText());
     }
 
-    /** systemd ignores a line with an unknown specifier. %d needs 251, credentials need 247. */
+    /** systemd ignores a line with an unknown specifier. %d needs 251, and steps with "+" beside credentials need 248. */
     @Test
-    void unitWorksWithSystemd247() throws IOException {
+    void unitWorksWithSystemd248() throws IOException {
         assertThat(unit().values()).noneMatch(value -> value.contains("%"));
-        assertThat(Path.of("..", "docs", "install.md")).content(UTF_8).contains("systemd 247 or newer");
+        assertThat(Path.of("..", "docs", "install.md")).content(UTF_8).contains("systemd 248 or newer");
     }
 
     @Test
@@ -123,11 +125,25 @@ class DeployedFilesTest {
         assertThat(unit())
                 .containsEntry("CapabilityBoundingSet", "CAP_NET_ADMIN")
                 .containsEntry("AmbientCapabilities", "CAP_NET_ADMIN")
-                .containsEntry("DynamicUser", "yes")
-                .containsEntry("NoNewPrivileges", "yes")
-                .containsEntry("ProtectSystem", "strict")
                 .containsEntry("ProtectKernelTunables", "no")
                 .containsEntry("RestrictAddressFamilies", "AF_INET AF_INET6 AF_NETLINK AF_UNIX");
+    }
+
+    /** RHEL's SELinux policy denies what DynamicUser does, so the units name each restriction that it implies. */
+    @ParameterizedTest
+    @ValueSource(strings = {"onlink", "onlink-bridge", "onlink-users"})
+    void unitHasAStaticUserInASandbox(String name) throws IOException {
+        assertThat(DEPLOY.resolve("sysusers-onlink.conf")).content(UTF_8).startsWith("u onlink ");
+        assertThat(Files.readAllLines(DEPLOY.resolve("systemd/" + name + ".service")))
+                .noneMatch(line -> line.startsWith("DynamicUser"))
+                .contains(
+                        "User=onlink",
+                        "NoNewPrivileges=yes",
+                        "ProtectSystem=strict",
+                        "ProtectHome=yes",
+                        "PrivateTmp=yes",
+                        "RestrictSUIDSGID=yes",
+                        "RemoveIPC=yes");
     }
 
     /** Keys and values of the unit. Values of a repeated key are joined with a blank. */

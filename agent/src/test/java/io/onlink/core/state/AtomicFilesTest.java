@@ -21,7 +21,7 @@ class AtomicFilesTest {
         AtomicFiles.replace(file, ByteBuffer.wrap("7\n".getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** systemd creates such a link for the state directory of a service with DynamicUser. */
+    /** The service of 0.8.0 has left such a link in place of its state directory. */
     @Test
     void stateDirectoryMayBeASymbolicLink() throws IOException {
         Path link = Files.createSymbolicLink(

@@ -27,7 +27,6 @@ import io.onlink.linux.model.Link;
 import io.onlink.linux.model.Links;
 import io.onlink.linux.model.Table;
 import io.onlink.linux.rtnetlink.LinuxKernel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -286,13 +285,6 @@ class HostSetupTest {
                                 + " it has the address 10.42.77.0/32, which does not belong to Onlink and would be deleted with"
                                 + " it; to keep both, set tunnel to onl0; otherwise delete that address");
         assertThat(kernel.written()).isEmpty();
-    }
-
-    @Test
-    void linkOfAStoppedServiceIsReplaced() throws Exception {
-        Path link = Files.createSymbolicLink(directory.resolve("onlink"), Path.of("private/onlink"));
-        HostSetup.prepareRunDir(link);
-        assertThat(link).isDirectory();
     }
 
     @Test

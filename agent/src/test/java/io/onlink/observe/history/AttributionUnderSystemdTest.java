@@ -20,7 +20,7 @@ class AttributionUnderSystemdTest {
     private static final Map<String, String> HIDEPID =
             Map.of("default", "0", "noaccess", "1", "invisible", "2", "ptraceable", "4");
 
-    /** As a dynamic user, with the one capability of the unit and its own /proc. */
+    /** As an ordinary user, with the one capability of the unit and its own /proc. */
     private static final String AS_THE_UNIT = "mount -t proc -o hidepid=$1 proc /proc && exec setpriv --reuid 61184"
             + " --regid 61184 --clear-groups --inh-caps=-all,+net_admin --ambient-caps=-all,+net_admin"
             + " --bounding-set=-all,+net_admin --no-new-privs cat /proc/$2/comm";
@@ -45,7 +45,7 @@ class AttributionUnderSystemdTest {
     @Test
     void theServiceUserCanReadProcessNames() throws IOException, InterruptedException {
         List<String> unit = Files.readAllLines(UNIT);
-        assertThat(unit).contains("DynamicUser=yes", "AmbientCapabilities=CAP_NET_ADMIN", "ProcSubset=all");
+        assertThat(unit).contains("User=onlink", "AmbientCapabilities=CAP_NET_ADMIN", "ProcSubset=all");
         String protectProc = unit.stream()
                 .filter(line -> line.startsWith("ProtectProc="))
                 .map(line -> line.substring("ProtectProc=".length()))
