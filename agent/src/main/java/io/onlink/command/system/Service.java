@@ -9,6 +9,7 @@ import io.onlink.core.status.Problem;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,9 +104,39 @@ public final class Service {
      */
     static boolean hasFailed(String properties) {
         List<String> lines = properties.lines().toList();
-        return lines.contains("Result=exit-code")
+        return lines.stream().anyMatch(line -> line.matches("Result=(?!success).+"))
                 || (lines.stream().anyMatch(line -> line.matches("SubState=(running|start.*)"))
                         && lines.stream().anyMatch(line -> line.matches("NRestarts=[1-9].*")));
+    }
+
+    /** The state of systemd's attempt to start the agent, as one call of {@code systemctl show} prints it. */
+    public record Attempt(String properties) {
+        public static Attempt current() {
+            return new Attempt(
+                    Programs.run("systemctl", "show", "--property=Result,SubState,Job,NRestarts,ExecMainStatus", NAME)
+                            .output());
+        }
+
+        /** Returns whether this attempt has ended, and is not {@code earlier} still waiting for its restart. */
+        public boolean hasEndedSince(Attempt earlier) {
+            return hasEnded(properties) && !(properties.contains("auto-restart") && equals(earlier));
+        }
+
+        /** Returns an error with systemd's status if the service has failed, unless a user has stopped it since. */
+        public Optional<Problem> failure() {
+            List<String> lines = properties.lines().toList();
+            if (!hasFailed(properties) || (lines.contains("SubState=dead") && hasEnded(properties))) {
+                return Optional.empty();
+            }
+            // systemd resets the result and the status at each attempt, so only the number of restarts may be left.
+            String status = lines.stream()
+                    .filter(line -> !line.matches("(SubState|Job)=.*|.*=(0|success)"))
+                    .sorted(Comparator.reverseOrder())
+                    .collect(Collectors.joining(", "));
+            return Optional.of(Code.SETTINGS
+                    .error("the service fails to start; systemd reports " + status)
+                    .run("to see why", "journalctl -u " + NAME + " -n 20"));
+        }
     }
 
     /**
