@@ -98,7 +98,7 @@ class DeployedFilesTest {
         assertThat("/var/lib/" + unit().get("StateDirectory")).isEqualTo(Setting.STATE_DIR.defaultText());
     }
 
-    /** systemd ignores a line with an unknown specifier. %d needs 251, and steps with "+" beside credentials need 248. */
+    /** systemd ignores a line with an unknown specifier. %d needs 251, and the steps that run as root need 248. */
     @Test
     void unitWorksWithSystemd248() throws IOException {
         assertThat(unit().values()).noneMatch(value -> value.contains("%"));
