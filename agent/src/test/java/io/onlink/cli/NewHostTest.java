@@ -201,6 +201,10 @@ class NewHostTest {
                 .isEqualTo(PosixFilePermissions.fromString("rwx------"));
         assertThat(file("m/compose.yaml")).content().contains("- ./alertmanager/alertmanager.yml:");
         assertThat(file("m/compose.yaml")).content().containsPattern("(?s)\n  alertmanager:\n.*\nvolumes:");
+        assertThat(file("m/compose.yaml"))
+                .content()
+                .containsOnlyOnce("\nvolumes:\n")
+                .contains("- alertmanager:/alertmanager\n", "name: onlink-monitoring_alertmanager\n");
         assertThat(file("m/prometheus/prometheus.yml")).content().contains("[\"127.0.0.1:9093\"]");
 
         assertThat(monitoring("--alertmanager", "https://[fd00::9]:443/am", "--yes") + monitoring())
