@@ -170,11 +170,13 @@ record MeshPacket(
     }
 
     /** Returns the same request from the other end. */
+    @SuppressWarnings("ArgumentSelectionDefectChecker") // the ends change places
     MeshPacket mirrored() {
         return new MeshPacket(way.opposite(), protocol, ports, output, input, destination, source);
     }
 
     /** Returns the answer to this request. */
+    @SuppressWarnings("ArgumentSelectionDefectChecker") // the ends change places
     MeshPacket answer() {
         Ports back = new Ports(ports.destination, ports.source, true);
         return new MeshPacket(way.opposite(), protocol, back, output, input, destination, source)
