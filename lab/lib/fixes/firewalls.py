@@ -8,7 +8,7 @@ from itertools import product
 from worlds.system import Stop
 
 from .pair import FORBIDDEN, OUTSIDE, Pair, connection, exchange
-from .user import expect, explain, is_healthy, mend, run
+from .user import expect, explain, follow, is_healthy, mend, run
 
 HOOKS = ("prerouting", "input", "forward", "output", "postrouting")
 TABLES = {
@@ -140,7 +140,7 @@ def ports(chains: tuple[Chain, Chain], kind: str) -> Callable[[Pair], str]:
             chain.load(pair, kind)
         flags = ["--http=node-ip:5125", *(["--bridge=mybr0", "--dns=true", "--dhcp=true"] if a.kind == "auto" else [])]
         run(pair, [one for one in a.doctor(*flags) if one["code"].startswith("firewall")], done)
-        expect("doctor's commands do not cure it", pair, lambda: is_healthy(pair))
+        follow(pair, done)
         passing = {"metrics": bool(connection(pair.router, a.net, a.node_ip, port=5125))}
         if a.kind == "auto":
             a.net.ip(f"address replace {RESOLVER} dev lo")

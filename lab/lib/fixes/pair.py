@@ -100,8 +100,9 @@ class Host:
         return str(ip_network(subnet)[number])
 
     def start(self, seed: str, log: Path, at_end: ExitStack) -> None:
+        self.flags.append(f"--seed={seed}")
         with self.net.entered(), log.open("a") as out:
-            command = [os.environ["ONLINK"], "agent", f"--seed={seed}", *self.flags]
+            command = [os.environ["ONLINK"], "agent", *self.flags]
             agent = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
         at_end.callback(agent.wait)
         at_end.callback(agent.kill)

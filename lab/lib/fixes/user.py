@@ -35,10 +35,8 @@ def run(pair: Pair, problems: list[Problem], done: list[str]) -> None:
                 raise Stop(f"the command '{command}' fails: {result.stderr}")
 
 
-def mend(pair: Pair, named: str) -> str:
-    """The status must name the cause, and its commands must cure it."""
-    done: list[str] = []
-    expect(f"the status does not name '{named}'", pair, lambda: any(named in one["text"] for one in findings(pair)))
+def follow(pair: Pair, done: list[str]) -> None:
+    """Runs the commands of the status until the mesh is healthy."""
 
     def cured() -> bool:
         run(pair, findings(pair), done)
@@ -48,18 +46,26 @@ def mend(pair: Pair, named: str) -> str:
         expect("the commands do not cure it", pair, cured)
     except Stop as error:
         raise Stop(f"{error}; the commands were {done}") from error
+
+
+def mend(pair: Pair, named: str) -> str:
+    """The status must name the cause, and its commands must cure it."""
+    done: list[str] = []
+    expect(f"the status does not name '{named}'", pair, lambda: any(named in one["text"] for one in findings(pair)))
+    follow(pair, done)
     return f"cured by {len(done)}"
 
 
 def explain(pair: Pair, named: str, cut_off: bool = True) -> str:
-    """After all commands, an error without a command names the cause. Unless a fallback helps, workloads are cut off."""
+    """After all commands, an error without a command names the cause. A fallback may keep the workloads talking."""
     done: list[str] = []
 
     def explained() -> bool:
         found = findings(pair)
         run(pair, found, done)
         left = [one for one in found if one["severity"] == "error"]
-        return bool(left) and all(not one["command"] and "ask again" not in one["advice"] and named in one["text"] + one["advice"] for one in left)
+        final = [one for one in left if not one["command"] and "ask again" not in one["advice"]]
+        return bool(left) and left == final and all(named in one["text"] + one["advice"] for one in left)
 
     expect(f"no error without a command names '{named}'", pair, explained)
     if cut_off and pair.workloads_talk():

@@ -25,9 +25,10 @@ class AdviceTest {
             Pattern.compile("\\.run\\([^)]|'(onlink (un)?set |onlink invite|modprobe|sysctl)|Problem\\.invite");
 
     /** A line with a text that has the beginning of a command that changes routes, the firewall or a sysctl. */
-    private static final Pattern FIX = Pattern.compile(
-            "(?m)^[^*\n]*\"[^\"\n]*(ip route (add|del|replace|flush)| rule add "
-                    + "|sysctl -w|nft (add|insert)|\"nft \"|\"ip6tables|iptables -[AI%]|ufw (route|prepend|allow)|firewall-cmd -).*");
+    private static final Pattern FIX =
+            Pattern.compile("(?m)^[^*\n]*\"[^\"\n]*(ip route (add|del|replace|flush)| rule add "
+                    + "|sysctl -w|nft (add|insert)|\"nft \"|\"ip6tables"
+                    + "|iptables -[AI%]|ufw (route|prepend|allow)|firewall-cmd -).*");
 
     /** These files name such commands only to report what Onlink itself has done. */
     private static final Set<String> REPORTS = Set.of("Change", "Cleanup", "Workloads");

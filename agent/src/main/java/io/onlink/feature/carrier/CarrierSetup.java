@@ -33,7 +33,8 @@ public record CarrierSetup(Config config, Kernel kernel, LinuxKernel linux) {
             throw ExitException.unavailable(
                     Privileges.read().userNamespace()
                             ? "udp: always is impossible, because " + UdpModule.IN_CONTAINER + "; use wireguard: always"
-                            : "udp: always needs the kernel module fou; load it, or use wireguard: always if this kernel lacks it");
+                            : "udp: always needs the kernel module fou; load it,"
+                                    + " or use wireguard: always if this kernel lacks it");
         }
         boolean wireGuardAlways = settings.wireGuard() == CarrierSettings.WireGuard.ALWAYS;
         boolean wireGuard =

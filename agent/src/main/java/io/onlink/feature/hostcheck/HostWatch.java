@@ -78,6 +78,7 @@ public final class HostWatch {
 
     private @Nullable HostFacts last;
     private @Nullable List<Ipv4> expected;
+    private List<Remote> lastRemotes = List.of();
     private String workloads = "";
     private int nextGroup;
     private Forwarding forwarding = Forwarding.UNCHECKED;
@@ -148,14 +149,19 @@ public final class HostWatch {
 
     /** Returns a note for each chain that closes some of these ports. Call it after {@link #check}. */
     public List<Problem> closedPorts(Dump dump, List<MeshTraffic.Port> ports) throws KernelException {
-        Device underlay =
-                device(LinkPlan.underlay(dump, settings).map(Link::name).orElse(""));
         // The tunnel may not exist yet, but its name is known.
         Device tunnel =
                 new Device(settings.tunnel(), kernel.index(settings.tunnel()).orElse(0));
-        Remote peers = new Remote(ANY, ANY, tunnel, List.of(), List.of());
+        List<Remote> peers = new ArrayList<>(List.of(new Remote(ANY, ANY, tunnel, List.of(), List.of())));
+        for (Family family : Family.values()) {
+            lastRemotes.stream()
+                    .filter(peer ->
+                            peer.subnet().family() == family && !peer.nic().equals(Device.UNKNOWN))
+                    .findFirst()
+                    .ifPresent(peers::add);
+        }
         MeshTraffic traffic = new MeshTraffic(
-                underlay, Device.UNKNOWN, settings.nodeIp(), gossipPort, settings.firstSubnets(), List.of(peers));
+                nicOfNodeIp(dump), Device.UNKNOWN, settings.nodeIp(), gossipPort, settings.firstSubnets(), peers);
         List<BlockingRule> closed = Objects.requireNonNull(firewall).closing(traffic, ports).stream()
                 .filter(rule -> !named.contains(List.of(rule.base(), rule.outer())))
                 .toList();
@@ -251,7 +257,6 @@ public final class HostWatch {
         Map<Ipv4, String> detours = new HashMap<>();
         Map<Ipv4, HostFacts.WrongSource> sources = new HashMap<>();
         Map<Integer, String> names = new HashMap<>();
-        Set<String> links = new HashSet<>();
         Set<Outer> inUse = new HashSet<>();
         Map<String, Device> devices = new HashMap<>();
         List<Remote> remotes = new ArrayList<>();
@@ -263,7 +268,6 @@ public final class HostWatch {
             String link = hop.peer().nat().there().isPresent()
                     ? underlay
                     : exit.map(LinuxKernel.Exit::link).orElse("");
-            links.add(link);
             if (strict && !link.isEmpty() && !link.equals(underlay)) {
                 detours.put(peer, link);
             }
@@ -275,31 +279,30 @@ public final class HostWatch {
             }
             inUse.addAll(hop.way().outers());
             fallback(hop, paths).forEach(inUse::add);
-            String through = hop.way().via().linkOr(settings.tunnel());
-            if (!devices.containsKey(through)) {
-                devices.put(through, device(through));
-            }
-            remotes.add(remote(hop, devices.get(through), paths));
+            Device through = device(hop.way().via().linkOr(settings.tunnel()), devices);
+            remotes.add(remote(hop, through, device(link, devices), paths));
         }
         if (hops.isEmpty()) {
-            links.add(underlay);
             List<Outer> outers = carriers.outers(config.encryptsAllPairs(settings.nodeIp()));
             inUse.addAll(outers);
             Device tunnel = device(settings.tunnel());
             remotes.add(new Remote(ANY, ANY, tunnel, outers, List.of()));
             for (Ipv4 host : expected()) {
-                remotes.add(new Remote(Prefix.of(host, 32), ANY, tunnel, outers, List.of()));
-                kernel.exit(host, settings.nodeIp(), names)
-                        .filter(exit -> strict && !exit.link().equals(underlay))
-                        .ifPresent(exit -> detours.put(host, exit.link()));
+                String link = kernel.exit(host, settings.nodeIp(), names)
+                        .map(LinuxKernel.Exit::link)
+                        .orElse(underlay);
+                if (strict && !link.equals(underlay)) {
+                    detours.put(host, link);
+                }
+                Device nic = device(link, devices);
+                remotes.add(new Remote(Prefix.of(host, 32), ANY, tunnel, outers, List.of(), List.of(), nic));
             }
         } else {
             expected = null;
         }
-        // The node IP may be on lo, and peers may be behind different links.
-        Device outer = links.size() == 1 ? device(links.iterator().next()) : Device.UNKNOWN;
+        lastRemotes = remotes;
         MeshTraffic traffic = new MeshTraffic(
-                outer,
+                nicOfNodeIp(dump),
                 device(workloads),
                 settings.nodeIp(),
                 gossipPort,
@@ -376,7 +379,7 @@ public final class HostWatch {
                 && !rule.link().startsWith(io.onlink.linux.model.Device.PREFIX);
     }
 
-    private Remote remote(Hop hop, Device link, ProbeResults paths) {
+    private Remote remote(Hop hop, Device link, Device nic, ProbeResults paths) {
         List<Outer> outers = Stream.concat(
                         wanted(hop).stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
                 .distinct()
@@ -390,7 +393,8 @@ public final class HostWatch {
                 hop.way().outers().stream()
                         .filter(outer -> probes.passes() && (hop.encrypted() || !outer.equals(Outer.ESP)))
                         .toList(),
-                probes == Trial.FAILS ? List.of(new MeshTraffic.Port(Probes.PORT, false, true)) : List.of());
+                probes == Trial.FAILS ? List.of(new MeshTraffic.Port(Probes.PORT, false, true)) : List.of(),
+                nic);
     }
 
     /** A path that fails depends on the fallbacks that both hosts offer. Those inside ESP do not help. */
@@ -431,6 +435,19 @@ public final class HostWatch {
                         .map(Link::name)
                         .findFirst()
                         .orElse("");
+    }
+
+    private Device nicOfNodeIp(Dump dump) throws KernelException {
+        return device(LinkPlan.underlay(dump, settings)
+                .filter(link -> !belongsToAllNics(link))
+                .map(Link::name)
+                .orElse(""));
+    }
+
+    private Device device(String link, Map<String, Device> known) throws KernelException {
+        Device device = known.containsKey(link) ? known.get(link) : device(link);
+        known.put(link, device);
+        return device;
     }
 
     private Device device(String link) throws KernelException {

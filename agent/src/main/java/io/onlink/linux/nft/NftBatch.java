@@ -73,7 +73,8 @@ public final class NftBatch {
                     ? e
                     : new KernelException(
                             "the rules of the table " + table
-                                    + " exceed the send buffer that a user namespace may have; outside it, raise net.core.wmem_max to "
+                                    + " exceed the send buffer that a user namespace may have;"
+                                    + " outside it, raise net.core.wmem_max to "
                                     + 2 * bytes,
                             e.errno());
         }

@@ -125,9 +125,10 @@ class HostCheckTest {
                 .satisfies(problem -> {
                     assertThat(problem.advice()).startsWith("run 'onlink set forward-rules=true'");
                     assertThat(problem.command())
-                            .endsWith(
-                                    "iptables -A FORWARD -i br0 -j ACCEPT; iptables -A FORWARD -o br0 -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT;"
-                                            + " iptables -A FORWARD -o br0 -m conntrack --ctstate DNAT -j ACCEPT");
+                            .endsWith("iptables -A FORWARD -i br0 -j ACCEPT;"
+                                    + " iptables -A FORWARD -o br0 -m conntrack"
+                                    + " --ctstate RELATED,ESTABLISHED -j ACCEPT;"
+                                    + " iptables -A FORWARD -o br0 -m conntrack --ctstate DNAT -j ACCEPT");
                 });
     }
 
@@ -148,8 +149,10 @@ class HostCheckTest {
                 .containsExactly(
                         "firewall_input: the policy of the firewall chain ip filter INPUT drops IP protocol 4 (IPIP) from peers;"
                                 + " to allow this: onlink doctor --open-firewall",
-                        "firewall_input: a rule of the firewall chain inet firewalld filter_IN_public ('nft -a list chain"
-                                + " inet firewalld filter_IN_public', handle 7) drops IP protocol 4 (IPIP) from peers;"
+                        "firewall_input: a rule of the firewall chain inet firewalld filter_IN_public"
+                                + " ('nft -a list chain"
+                                + " inet firewalld filter_IN_public', handle 7)"
+                                + " drops IP protocol 4 (IPIP) from peers;"
                                 + " to allow this: onlink doctor --open-firewall",
                         "firewall_forward: a rule of the firewall chain ip filter DOCKER ('nft -a list chain ip filter"
                                 + " DOCKER', handle 4) drops packets from tunl0 to this node's subnet; to allow this: for link in tunl0 ol-+; do"
@@ -175,7 +178,8 @@ class HostCheckTest {
                 .returns(true, Problem::isNote)
                 .returns("", Problem::command)
                 .returns(
-                        "unless that is intended, exempt these packets from the chain ip filter ufw-user-input, with ufw",
+                        "unless that is intended, exempt these packets from the chain"
+                                + " ip filter ufw-user-input, with ufw",
                         Problem::advice);
     }
 
@@ -187,7 +191,8 @@ class HostCheckTest {
             GOSSIP_IN | new hosts cannot join through this one: port 5114 is open only for hosts that this one contacts;\
              to open it: iptables -I INPUT -p tcp --dport 5114 -j ACCEPT; iptables -I INPUT -p udp --dport 5114 -j ACCEPT
             SUBNET_SOURCE | peers do not see the addresses of this node's workloads: the policy of the firewall chain ip\
-             filter INPUT replaces them; to keep them: for link in tunl0 ol-+; do iptables -A INPUT -o $link -j ACCEPT; done
+             filter INPUT replaces them; to keep them:\
+             for link in tunl0 ol-+; do iptables -A INPUT -o $link -j ACCEPT; done
             """)
     void harmlessRulesAreOnlyNoted(Way way, String text) {
         BlockingRule rule = rule(Owner.IPTABLES, "ip filter INPUT", "ip filter INPUT", 0, way, true);
@@ -198,7 +203,7 @@ class HostCheckTest {
     @CsvSource(delimiter = '|', textBlock = """
             DOCKER   | ip6 filter FORWARD | ol-gre6 | for link in tunl0 ol-+; do ip6tables -I DOCKER-USER -i $link -j ACCEPT;
             UFW      | ip filter FORWARD  | ol-u-b  | to allow this: onlink doctor --open-firewall
-            NFTABLES | inet fw forward    | ol-u-b  | for link in tunl0 'ol-*'; do nft add rule inet fw forward iifname "$link" accept;
+            NFTABLES | inet fw forward    | ol-u-b  | in tunl0 'ol-*'; do nft add rule inet fw forward iifname
             FIREWALLD | inet firewalld filter_FORWARD | tunl0 | to allow this: onlink doctor --open-firewall
             UFW      | ip filter FORWARD  | eth0    | accept packets between the mesh's subnets on eth0, or
             """)

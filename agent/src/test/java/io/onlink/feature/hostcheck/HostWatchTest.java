@@ -54,6 +54,8 @@ class HostWatchTest {
     private static final TunnelSettings WITH_BRIDGE =
             new TunnelSettings(Namespace.TUNNEL, LINKS.subnets(), LINKS.nodeIp(), 0, "mybr0", true);
 
+    private static final String DOCKER = "-N DOCKER-USER; -A FORWARD -j DOCKER-USER; ";
+
     private LinuxKernel kernel;
     private HostWatch watch;
     private ReconcileResult result;
@@ -214,14 +216,15 @@ class HostWatchTest {
 
     /** Each host restricts its workloads in some rule, and has a later rule or policy that drops the mesh. */
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            -A FORWARD -j NFLOG; -P FORWARD DROP                                                     | iptables -A FORWARD -i $link
-            -N DOCKER-USER; -A FORWARD -j DOCKER-USER; -P FORWARD DROP                               | iptables -I DOCKER-USER -i $link
-            -N DOCKER-USER; -A FORWARD -j DOCKER-USER; -A DOCKER-USER -d 192.0.2.1 -j DROP; -P FORWARD DROP | iptables -A FORWARD -i $link
-            -A FORWARD -d 192.0.2.1 -j DROP; -A FORWARD -i tunl1 -j DROP; -A FORWARD -j DROP         | iptables -I FORWARD 2 -i $link
-            -N OWN; -A FORWARD -j OWN; -A OWN -d 192.0.2.1 -j DROP; -A OWN -j DROP                   | ''
-            -N DOCKER-USER; -A FORWARD -j DOCKER-USER; -A DOCKER-USER -j DROP                        | ''
-            """)
+    @CsvSource({
+        "-A FORWARD -j NFLOG; -P FORWARD DROP, iptables -A FORWARD -i $link",
+        DOCKER + "-P FORWARD DROP, iptables -I DOCKER-USER -i $link",
+        DOCKER + "-A DOCKER-USER -d 192.0.2.1 -j DROP; -P FORWARD DROP, iptables -A FORWARD -i $link",
+        DOCKER + "-A DOCKER-USER -j DROP, ''",
+        "-A FORWARD -d 192.0.2.1 -j DROP; -A FORWARD -i tunl1 -j DROP; -A FORWARD -j DROP,"
+                + " iptables -I FORWARD 2 -i $link",
+        "-N OWN; -A FORWARD -j OWN; -A OWN -d 192.0.2.1 -j DROP; -A OWN -j DROP, ''"
+    })
     void noCommandOverridesARestriction(String rules, String first) throws Exception {
         Config config = FreshHost.reader().read(List.of("--subnet=10.42.1.0/24", "--forward-rules=false"), Map.of());
         onAHost(() -> {
@@ -236,6 +239,18 @@ class HostWatchTest {
                             .map(problem -> problem.command().replaceFirst(".*?; do (.*?) -j ACCEPT.*", "$1"))
                             .collect(Collectors.joining()))
                     .isEqualTo(first);
+        });
+    }
+
+    @Test
+    void ruleForLoopbackHidesNoDropIfPeersAreOnSeveralNics() throws Exception {
+        onAHost(() -> {
+            run("ip link add second up type veth peer name other");
+            run("ip route add 172.16.165.245 dev second src 172.16.165.33");
+            run("iptables -A INPUT -i lo -j ACCEPT");
+            run("iptables -A INPUT -p 4 -j DROP");
+            pass(LINKS, B_AND_C);
+            assertThat(check(true)).singleElement().asString().contains("drops IP protocol 4");
         });
     }
 

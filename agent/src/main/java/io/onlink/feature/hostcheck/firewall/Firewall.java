@@ -163,10 +163,10 @@ public final class Firewall {
         return dropping(packets);
     }
 
-    /** Returns the rules that close these ports for the first peer, in either direction. */
+    /** Returns the rules that close these ports in either direction. */
     public List<BlockingRule> closing(MeshTraffic traffic, List<MeshTraffic.Port> ports) throws KernelException {
         return dropping(ports.stream()
-                .flatMap(port -> traffic.packets(port, traffic.peers().get(0)).stream())
+                .flatMap(port -> traffic.peers().stream().flatMap(peer -> traffic.packets(port, peer).stream()))
                 .toList());
     }
 

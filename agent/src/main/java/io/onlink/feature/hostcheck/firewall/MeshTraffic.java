@@ -57,11 +57,18 @@ public record MeshTraffic(
      * @param outers the packets that it exchanges with this host in the underlay
      * @param heard those of them that are known to arrive
      * @param ports the ports besides that of gossip on which the peer depends now
+     * @param nic the link of the route to its node IP; if it is unknown, the underlay stands in
      */
     public record Remote(
-            Prefix node, Prefix subnet, Device link, List<Outer> outers, List<Outer> heard, List<Port> ports) {
+            Prefix node,
+            Prefix subnet,
+            Device link,
+            List<Outer> outers,
+            List<Outer> heard,
+            List<Port> ports,
+            Device nic) {
         public Remote(Prefix node, Prefix subnet, Device link, List<Outer> outers, List<Outer> heard) {
-            this(node, subnet, link, outers, heard, List.of());
+            this(node, subnet, link, outers, heard, List.of(), Device.UNKNOWN);
         }
     }
 
@@ -137,7 +144,8 @@ public record MeshTraffic(
     }
 
     private MeshPacket fromPeer(Way way, int protocol, Ports ports, Remote peer) {
-        return new MeshPacket(way, protocol, ports, underlay, Device.NONE, peer.node, Prefix.of(nodeIp, 32));
+        Device nic = peer.nic.equals(Device.UNKNOWN) ? underlay : peer.nic;
+        return new MeshPacket(way, protocol, ports, nic, Device.NONE, peer.node, Prefix.of(nodeIp, 32));
     }
 
     /** Adds the packets of a service of which each host is both server and client. */
