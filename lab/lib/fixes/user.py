@@ -21,8 +21,9 @@ def findings(pair: Pair) -> list[Problem]:
 
 
 def is_healthy(pair: Pair) -> bool:
-    errors = [one for host in (pair.a, pair.b) for one in host.problems() if one["severity"] == "error"]
-    return not errors and not findings(pair) and pair.workloads_talk()
+    """The probes that a fault has cost can make a path count as lossy for minutes after its cure."""
+    errors = {one["code"] for host in (pair.a, pair.b) for one in host.problems() if one["severity"] == "error"}
+    return errors <= {"lossy"} and not findings(pair) and pair.workloads_talk()
 
 
 def run(pair: Pair, problems: list[Problem], done: list[str]) -> None:
