@@ -5,6 +5,8 @@ import io.onlink.base.error.ExitException;
 import io.onlink.base.error.Privileges;
 import io.onlink.base.http.Json;
 import io.onlink.command.client.AgentClient;
+import io.onlink.command.client.AgentWait;
+import io.onlink.command.system.Service;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.Problem;
 import io.onlink.feature.hostcheck.HostChecks;
@@ -61,7 +63,9 @@ public final class Doctor {
             if (agent.isEmpty()) {
                 if (!AgentClient.at(config.location()).isRunning()) {
                     now.checkStart();
-                    now.checkServiceStart();
+                    if (now.checkServiceStart()) {
+                        serviceFailure(config, now.problems).ifPresent(now.problems::add);
+                    }
                 }
                 StoppedAgent.problem(config).ifPresent(now.problems::add);
                 now.unjudged("other hosts and the paths to them, because no agent of this version is running here");
@@ -154,5 +158,20 @@ public final class Doctor {
             }
             LockSupport.parkNanos(HostChecks.PERIOD.dividedBy(20).toNanos());
         }
+    }
+
+    /** Returns an error if systemd's attempts to start the agent fail. */
+    private static Optional<Problem> serviceFailure(Config config, List<Problem> found) {
+        Service.Attempt first = Service.Attempt.current();
+        if (first.failure().isEmpty()) {
+            return Optional.empty();
+        }
+        AgentClient agent = AgentClient.at(config.location());
+        if (found.stream().allMatch(Problem::isNote)) {
+            // The cause may have been repaired a moment ago, so systemd's next attempt decides.
+            var unused = AgentWait.until(
+                    () -> agent.isRunning() || Service.Attempt.current().hasEndedSince(first), AgentWait.PATIENCE);
+        }
+        return agent.isRunning() ? Optional.empty() : Service.Attempt.current().failure();
     }
 }

@@ -10,8 +10,6 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.base.key.NodeKeyPair;
-import io.onlink.command.client.AgentClient;
-import io.onlink.command.client.AgentWait;
 import io.onlink.command.system.Programs;
 import io.onlink.command.system.Service;
 import io.onlink.command.system.ServiceAccess;
@@ -549,29 +547,14 @@ public final class DoctorChecks {
         return config.text(Setting.CONFIG).equals(ConfigReader.DEFAULT_FILE.toString()) && Service.isInstalled();
     }
 
-    /** Checks that the service can start with its settings file, and does. An agent that runs by hand needs none. */
-    void checkServiceStart() {
+    /** Checks that the service can start with its settings file. Returns whether the agent is meant to run as one. */
+    boolean checkServiceStart() {
         Optional<String> unfit = Service.objection(config);
         boolean byHand = config.effective().stream().anyMatch(Config.Effective::overridesFile);
         if (unfit.isPresent() && !byHand && isService(config)) {
             problems.add(Code.SETTINGS.error(unfit.get()));
         }
-        if (byHand || !isService(config)) {
-            return;
-        }
-        Service.Attempt first = Service.Attempt.current();
-        if (first.failure().isEmpty()) {
-            return;
-        }
-        AgentClient agent = AgentClient.at(config.location());
-        if (problems.stream().allMatch(Problem::isNote)) {
-            // The cause may have been repaired a moment ago, so systemd's next attempt decides.
-            var unused = AgentWait.until(
-                    () -> agent.isRunning() || Service.Attempt.current().hasEndedSince(first), AgentWait.PATIENCE);
-        }
-        if (!agent.isRunning()) {
-            Service.Attempt.current().failure().ifPresent(problems::add);
-        }
+        return !byHand && isService(config);
     }
 
     /** Adds a note if the port of the metrics is on a public address, or behind one that a 1:1 NAT translates. */

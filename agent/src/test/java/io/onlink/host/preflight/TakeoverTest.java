@@ -119,7 +119,9 @@ class TakeoverTest {
                     .isTrue();
             Problem moved = run(kernel, "--guard=off", "172.16.165.7").orElseThrow();
             assertThat(moved.isNote()).isFalse();
-            Namespace.run(moved.command());
+            assertThat(moved.text()).contains("10.42.2.0/24 via 172.16.165.244");
+            Namespace.run("ip route del 10.42.2.0/24 via 172.16.165.244 proto "
+                    + moved.advice().replaceAll("\\D", ""));
             assertThat(Namespace.run("ip route get 10.42.2.1")).contains("via 172.16.165.7 ");
         });
     }
