@@ -79,6 +79,8 @@ make_deb() (
   # Links to compressed files would not work.
   dh_compress -X.md -XLICENSE -Xdoc/onlink/{agent,deploy,docs,grafana,licenses,proto}/
   dh_fixperms -Xkubernetes/{monitoring,remove} -Xgrafana/configmap
+  # dh_fixperms makes every file in /usr/libexec executable, also the jars and libraries.
+  find "$root/usr/libexec/onlink" -type f ! -regex '.*/\(bin/[^/]*\|jspawnhelper\|jexec\)' -exec chmod a-x {} +
   dh_installdeb
   dh_gencontrol -- "-Vjava:Source=$built_using" "-Vshlibs:Depends=$depends"
   dh_md5sums
