@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Writes the shell commands that let the packets of one {@link BlockingRule} pass. The scenarios {@code fixes} and
- * {@code firewalls} run each form, and send packets afterwards. A case that they do not run gets no command.
+ * {@code firewalls} run them, and send packets afterwards. A new kind of command needs a case there.
  */
 record FirewallFix(BlockingRule rule, HostFacts facts) {
     private static final String OPEN = "onlink doctor --open-firewall";

@@ -309,7 +309,7 @@ public record RouteMessage(
         startLookup(writer, dst, 0, RTM_F_FIB_MATCH);
     }
 
-    /** The same entry for a packet that this host sends from one of its own addresses. */
+    /** Requests the entry of the table for a packet that this host sends from one of its own addresses. */
     static void requestMatch(MessageWriter writer, Ip dst, Ip source) {
         startLookup(writer, dst, source.family().bits(), RTM_F_FIB_MATCH).address(Uapi.RTA_SRC, source);
     }
