@@ -17,6 +17,9 @@ final class LossWindow {
     /** A path is lossy above this share of lost probes. The alert OnlinkPathLossy has the same threshold. */
     private static final double LOSSY = 0.2;
 
+    /** One short outage causes up to two bursts of losses, because its last probes time out after the first reply. */
+    private static final int BURSTS_OF_OUTAGE = 2;
+
     private final Results all = new Results();
 
     /** Only small probes tell how lossy a path is: a large one may also be lost because of its size. */
@@ -71,7 +74,7 @@ final class LossWindow {
     }
 
     boolean isLossy() {
-        return all.count >= SIZE / 2 && all.share() > LOSSY;
+        return all.count >= SIZE / 2 && all.share() > LOSSY && all.bursts() > BURSTS_OF_OUTAGE;
     }
 
     /** Such as "3 of the last 20". */
@@ -107,6 +110,10 @@ final class LossWindow {
 
         int lost() {
             return Long.bitCount(bits);
+        }
+
+        int bursts() {
+            return Long.bitCount(bits & ~(bits << 1));
         }
 
         double share() {
