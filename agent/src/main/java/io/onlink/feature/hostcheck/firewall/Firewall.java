@@ -250,7 +250,8 @@ public final class Firewall {
         Predicate<String> isOf = prefix -> rule.handle == 0
                 ? rules.hasChain(table, prefix)
                 : rule.chain.name().startsWith(prefix);
-        if (table.name().equals("firewalld")) {
+        // firewalld has a second table in its panic mode, and during a reload.
+        if (table.name().equals("firewalld") || table.name().equals("firewalld_policy_drop")) {
             return Owner.FIREWALLD;
         }
         if (isOf.test("ufw-") || isOf.test("ufw6-")) {
