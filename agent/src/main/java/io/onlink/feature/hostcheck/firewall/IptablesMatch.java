@@ -1,6 +1,7 @@
 package io.onlink.feature.hostcheck.firewall;
 
 import io.onlink.linux.nft.NftUapi;
+import io.onlink.linux.nft.XtConntrack;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -16,16 +17,6 @@ final class IptablesMatch {
     private static final int MULTIPORT_INVERT = 47;
     private static final int XT_MULTIPORT_SOURCE = 0;
     private static final int XT_MULTIPORT_DESTINATION = 1;
-
-    // struct xt_conntrack_mtinfo3
-    private static final int CONNTRACK_REVISION = 3;
-    private static final int CONNTRACK_MATCH_FLAGS = 146;
-    private static final int CONNTRACK_INVERT_FLAGS = 148;
-    private static final int CONNTRACK_STATE_MASK = 150;
-    private static final int XT_CONNTRACK_STATE = 1;
-
-    /** iptables sets this flag for {@code -m state}, so that it can print the rule as it was given. */
-    private static final int XT_CONNTRACK_STATE_ALIAS = 1 << 13;
 
     // struct xt_mark_mtinfo1
     private static final int MARK_INVERT = 8;
@@ -59,7 +50,7 @@ final class IptablesMatch {
             case "multiport" -> revision == 1 && bytes.length > MULTIPORT_INVERT ? match.multiport() : Match.MAYBE;
             case "mark" -> bytes.length > MARK_INVERT ? mark(bytes) : Match.MAYBE;
             case "conntrack" ->
-                revision == CONNTRACK_REVISION && bytes.length >= CONNTRACK_STATE_MASK + Short.BYTES
+                revision == XtConntrack.REVISION && bytes.length >= XtConntrack.STATE_MASK + Short.BYTES
                         ? match.state()
                         : Match.MAYBE;
             default -> Match.MAYBE;
@@ -74,10 +65,10 @@ final class IptablesMatch {
     }
 
     private Match state() {
-        return (info.getShort(CONNTRACK_MATCH_FLAGS) & ~XT_CONNTRACK_STATE_ALIAS) == XT_CONNTRACK_STATE
+        return (info.getShort(XtConntrack.MATCH_FLAGS) & ~XtConntrack.FLAG_STATE_ALIAS) == XtConntrack.FLAG_STATE
                 ? matches(
-                        (info.getShort(CONNTRACK_STATE_MASK) & packet.state().bit) != 0,
-                        info.getShort(CONNTRACK_INVERT_FLAGS) & XT_CONNTRACK_STATE)
+                        (info.getShort(XtConntrack.STATE_MASK) & packet.state().bit) != 0,
+                        info.getShort(XtConntrack.INVERT_FLAGS) & XtConntrack.FLAG_STATE)
                 : Match.MAYBE;
     }
 

@@ -11,6 +11,7 @@ import io.onlink.linux.nft.NftMatch;
 import io.onlink.linux.nft.NftReader;
 import io.onlink.linux.nft.NftRule;
 import io.onlink.linux.nft.NftUapi;
+import io.onlink.linux.nft.XtConntrack;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -33,14 +34,6 @@ public final class ForwardRules implements AutoCloseable {
 
     private static final String TABLE = "filter";
     private static final NftRule JUMP = new NftRule("FORWARD", List.of(NftExpression.jump(CHAIN)));
-
-    // struct xt_conntrack_mtinfo3, include/uapi/linux/netfilter/xt_conntrack.h
-    private static final int CONNTRACK_REVISION = 3;
-    private static final int CONNTRACK_BYTES = 168;
-    private static final int CONNTRACK_MATCH_FLAGS = 146;
-    private static final int CONNTRACK_STATE_MASK = 150;
-    private static final short XT_CONNTRACK_STATE = 1;
-    private static final short XT_CONNTRACK_STATE_DNAT = 0x80;
 
     /** The same bits for nft and iptables. */
     private static final short ESTABLISHED_RELATED = 0x06;
@@ -109,7 +102,7 @@ public final class ForwardRules implements AutoCloseable {
                             : to.tracked(NftUapi.NFT_CT_STATE, ESTABLISHED_RELATED));
             accepted.add(
                     iptables
-                            ? to.then(ctstate(XT_CONNTRACK_STATE_DNAT))
+                            ? to.then(ctstate(XtConntrack.STATE_DNAT))
                             : to.tracked(NftUapi.NFT_CT_STATUS, NftUapi.IPS_DST_NAT));
         }
         return accepted.stream()
@@ -119,15 +112,15 @@ public final class ForwardRules implements AutoCloseable {
 
     /** {@code -m conntrack --ctstate STATES}. */
     private static NftExpression ctstate(short states) {
-        byte[] info = ByteBuffer.allocate(CONNTRACK_BYTES)
+        byte[] info = ByteBuffer.allocate(XtConntrack.BYTES)
                 .order(ByteOrder.nativeOrder())
-                .putShort(CONNTRACK_MATCH_FLAGS, XT_CONNTRACK_STATE)
-                .putShort(CONNTRACK_STATE_MASK, states)
+                .putShort(XtConntrack.MATCH_FLAGS, XtConntrack.FLAG_STATE)
+                .putShort(XtConntrack.STATE_MASK, states)
                 .array();
         return new NftExpression(
                 "match",
                 message -> message.text(NftUapi.NFTA_MATCH_NAME, "conntrack")
-                        .be32(NftUapi.NFTA_MATCH_REV, CONNTRACK_REVISION)
+                        .be32(NftUapi.NFTA_MATCH_REV, XtConntrack.REVISION)
                         .bytes(NftUapi.NFTA_MATCH_INFO, info));
     }
 
