@@ -7,10 +7,8 @@ import io.onlink.base.inet.Ip;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
 import io.onlink.core.mesh.Advertisement;
-import io.onlink.core.mesh.SharedNat;
 import io.onlink.core.route.plan.Carriers;
 import io.onlink.core.route.plan.Hop;
-import io.onlink.core.route.plan.LinkPlan;
 import io.onlink.core.route.plan.ProbeResults;
 import io.onlink.core.route.plan.Trial;
 import io.onlink.core.route.plan.TunnelSettings;
@@ -50,9 +48,6 @@ import org.jspecify.annotations.Nullable;
 public final class HostWatch {
     /** Peers of one group. A check of the agent takes the next group, so that its cost does not grow with the mesh. */
     static final int GROUP = 32;
-
-    /** {@code rp_filter}: the route to a packet's source must lead through the same link (RFC 3704 section 2.2). */
-    private static final int STRICT = 1;
 
     private static final Prefix ANY = Prefix.of(Ipv4.ANY, 0);
 
@@ -161,35 +156,16 @@ public final class HostWatch {
                     .ifPresent(peers::add);
         }
         MeshTraffic traffic = new MeshTraffic(
-                nicOfNodeIp(dump), Device.UNKNOWN, settings.nodeIp(), gossipPort, settings.firstSubnets(), peers);
+                device(UnderlayRoutes.nicOfNodeIp(dump, settings)),
+                Device.UNKNOWN,
+                settings.nodeIp(),
+                gossipPort,
+                settings.firstSubnets(),
+                peers);
         List<BlockingRule> closed = Objects.requireNonNull(firewall).closing(traffic, ports).stream()
                 .filter(rule -> !named.contains(List.of(rule.base(), rule.outer())))
                 .toList();
         return FirewallAdvice.closedPorts(closed, ports, Objects.requireNonNull(last));
-    }
-
-    private HostFacts.WrongSource wrongSource(Ipv4 peer, Ipv4 source, Optional<LinuxKernel.Exit> exit, Dump dump)
-            throws KernelException {
-        Link own = LinkPlan.underlay(dump, settings).orElse(null);
-        Link out = exit.flatMap(found -> dump.link(found.link())).orElse(null);
-        if (own == null || out == null || (!own.equals(out) && !belongsToAllNics(own))) {
-            return new HostFacts.WrongSource(source, "", true);
-        }
-        if (!kernel.hostRouteCanReplace(peer, settings.nodeIp())) {
-            return new HostFacts.WrongSource(source, "", false);
-        }
-        String link = "dev " + Problem.word(out.name());
-        String way = exit.orElseThrow()
-                .gateway()
-                .map(gateway -> "via " + gateway + " " + link
-                        + (out.networks().anyMatch(one -> one.contains(gateway)) ? "" : " onlink"))
-                .orElse(link);
-        return new HostFacts.WrongSource(source, way, false);
-    }
-
-    /** No packet of a peer arrives on such a link, so its addresses are reached through any NIC. */
-    private static boolean belongsToAllNics(Link link) {
-        return link.name().equals("lo") || link.kind().equals("dummy");
     }
 
     /** As of the last {@link #check}. */
@@ -241,46 +217,15 @@ public final class HostWatch {
 
     private HostFacts facts(Dump dump, List<Hop> hops, ProbeResults paths, Firewall rules, List<BlockingRule> avoided)
             throws KernelException {
-        String underlay = LinkPlan.underlay(dump, settings).map(Link::name).orElse("");
-        // The higher of both values counts, so loose (2) beats strict.
-        boolean strict = LinkPlan.underlay(dump, settings)
-                        .filter(link -> !belongsToAllNics(link))
-                        .isPresent()
-                && STRICT
-                        == Math.max(
-                                ProcFiles.read("conf/all/rp_filter").orElse(0),
-                                ProcFiles.read("conf/" + underlay + "/rp_filter")
-                                        .orElse(0));
-        // If the tunnel has no local address, as tunl0, the route to the peer determines the source of outer packets.
-        boolean anySource =
-                dump.link(settings.tunnel()).map(Link::local).orElse(Ipv4.ANY).equals(Ipv4.ANY);
-        Map<Ipv4, String> detours = new HashMap<>();
-        Map<Ipv4, HostFacts.WrongSource> sources = new HashMap<>();
-        Map<Integer, String> names = new HashMap<>();
+        UnderlayRoutes routes = new UnderlayRoutes(kernel, settings, dump);
         Set<Outer> inUse = new HashSet<>();
         Map<String, Device> devices = new HashMap<>();
         List<Remote> remotes = new ArrayList<>();
         for (Hop hop : hops) {
-            Ipv4 peer = hop.way().endpoint();
-            // The reverse path filter asks with the node IP as the source, and rules of policy routing may select by
-            // it.
-            Optional<LinuxKernel.Exit> exit = kernel.exit(peer, settings.nodeIp(), names);
-            String link = hop.peer().nat().there().isPresent()
-                    ? underlay
-                    : exit.map(LinuxKernel.Exit::link).orElse("");
-            if (strict && !link.isEmpty() && !link.equals(underlay)) {
-                detours.put(peer, link);
-            }
-            if (anySource && needsNodeIp(hop) && takesSourceOfRoute(hop)) {
-                Ipv4 source = kernel.sourceFor(peer).orElse(settings.nodeIp());
-                if (!source.equals(settings.nodeIp())) {
-                    sources.put(peer, wrongSource(peer, source, exit, dump));
-                }
-            }
             inUse.addAll(hop.way().outers());
             fallback(hop, paths).forEach(inUse::add);
             Device through = device(hop.way().via().linkOr(settings.tunnel()), devices);
-            remotes.add(remote(hop, through, device(link, devices), paths));
+            remotes.add(remote(hop, through, device(routes.linkTo(hop), devices), paths));
         }
         if (hops.isEmpty()) {
             List<Outer> outers = carriers.outers(config.encryptsAllPairs(settings.nodeIp()));
@@ -288,13 +233,7 @@ public final class HostWatch {
             Device tunnel = device(settings.tunnel());
             remotes.add(new Remote(ANY, ANY, tunnel, outers, List.of()));
             for (Ipv4 host : expected()) {
-                String link = kernel.exit(host, settings.nodeIp(), names)
-                        .map(LinuxKernel.Exit::link)
-                        .orElse(underlay);
-                if (strict && !link.equals(underlay)) {
-                    detours.put(host, link);
-                }
-                Device nic = device(link, devices);
+                Device nic = device(routes.linkTo(host), devices);
                 remotes.add(new Remote(Prefix.of(host, 32), ANY, tunnel, outers, List.of(), List.of(), nic));
             }
         } else {
@@ -302,7 +241,7 @@ public final class HostWatch {
         }
         lastRemotes = remotes;
         MeshTraffic traffic = new MeshTraffic(
-                nicOfNodeIp(dump),
+                device(UnderlayRoutes.nicOfNodeIp(dump, settings)),
                 device(workloads),
                 settings.nodeIp(),
                 gossipPort,
@@ -312,13 +251,13 @@ public final class HostWatch {
                 dhcp);
         return new HostFacts(
                 settings.tunnel(),
-                underlay,
+                routes.underlay(),
                 settings.nodeIp(),
                 workloads,
                 settings.bridge(),
                 notForwarding(),
-                detours,
-                sources,
+                routes.detours(),
+                routes.wrongSources(),
                 new Shadows(kernel, settings, workloads).find(dump, hops),
                 overlay,
                 rules.blocking(traffic).stream().filter(this::counts).toList(),
@@ -348,23 +287,6 @@ public final class HostWatch {
         return expected;
     }
 
-    /** The other links of the mesh have the node IP as their local address, whatever the route says. */
-    private static boolean takesSourceOfRoute(Hop hop) {
-        return wanted(hop).stream()
-                .anyMatch(way -> way.via().isTunnel() || way.outers().contains(Outer.WIREGUARD));
-    }
-
-    /** A peer needs the way in use, and would take a better one if that passed. */
-    private static List<Way> wanted(Hop hop) {
-        return hop.ways().subList(0, hop.ways().indexOf(hop.way()) + 1);
-    }
-
-    /** Behind shared NAT, only the tunnel itself depends on that source. It is no fault that such a host uses WireGuard. */
-    private static boolean needsNodeIp(Hop hop) {
-        SharedNat nat = hop.peer().nat();
-        return !nat.separates() && (!nat.beside() || hop.way().via().isTunnel());
-    }
-
     /** The agent's forward rules overcome the policy of iptables, even if they are not written yet. They may not cover direct routes. */
     private boolean counts(BlockingRule rule) {
         return !rule.isForwardPolicy()
@@ -381,7 +303,7 @@ public final class HostWatch {
 
     private Remote remote(Hop hop, Device link, Device nic, ProbeResults paths) {
         List<Outer> outers = Stream.concat(
-                        wanted(hop).stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
+                        hop.wanted().stream().flatMap(way -> way.outers().stream()), fallback(hop, paths))
                 .distinct()
                 .toList();
         Trial probes = paths.inUse(hop.peer().name(), hop.family());
@@ -435,13 +357,6 @@ public final class HostWatch {
                         .map(Link::name)
                         .findFirst()
                         .orElse("");
-    }
-
-    private Device nicOfNodeIp(Dump dump) throws KernelException {
-        return device(LinkPlan.underlay(dump, settings)
-                .filter(link -> !belongsToAllNics(link))
-                .map(Link::name)
-                .orElse(""));
     }
 
     private Device device(String link, Map<String, Device> known) throws KernelException {

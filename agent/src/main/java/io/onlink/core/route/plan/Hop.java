@@ -72,4 +72,9 @@ public record Hop(Peer peer, Way way, List<Way> ways, boolean encrypted, int max
         return outer.map(Outer::toString)
                 .orElse(way.isRelayed() ? "the relay's packets" : "packets between the subnets");
     }
+
+    /** A peer needs the way in use, and would take a better one if that passed. */
+    public List<Way> wanted() {
+        return ways().subList(0, ways().indexOf(way()) + 1);
+    }
 }
