@@ -14,8 +14,19 @@ OFFICE = "10.9.0.0/16"
 def restore_routes(pair: Pair) -> None:
     a = pair.a.net
     for ip in "-4", "-6":
-        lines = [f"rule del pref {line.split(':')[0]}" for line in a.run("ip", ip, "rule").splitlines()[1:]]
-        a.run("ip", ip, "-batch", "-", text="".join(f"{line}\n" for line in lines if int(line.split()[-1]) < 32766))
+        lines = [
+            f"rule del pref {line.split(':')[0]}"
+            for line in a.run("ip", ip, "rule").splitlines()[1:]
+        ]
+        a.run(
+            "ip",
+            ip,
+            "-batch",
+            "-",
+            text="".join(
+                f"{line}\n" for line in lines if int(line.split()[-1]) < 32766
+            ),
+        )
     a.ip(pair.route())
     a.sysctl({f"ipv4/conf/{link}/rp_filter": 0 for link in ("lo", "eth0", "eth1")})
 
@@ -26,7 +37,9 @@ def other_source(options: str = "") -> Callable[[Pair], str]:
     def case(pair: Pair) -> str:
         pair.a.net.ip(pair.route(f"src {pair.network(pair.other_nic)}.1 {options}"))
         if options or pair.set_up.peer == "ipv6-gateway":
-            return explain(pair, f"ip route get fibmatch {pair.b.node_ip}", cut_off=False)
+            return explain(
+                pair, f"ip route get fibmatch {pair.b.node_ip}", cut_off=False
+            )
         return mend(pair, "not the node IP")
 
     return case
@@ -34,12 +47,16 @@ def other_source(options: str = "") -> Callable[[Pair], str]:
 
 def two_paths(pair: Pair) -> str:
     gateway = f"nexthop via {pair.network(pair.nic)}.254 dev {pair.nic}"
-    pair.a.net.ip(f"route replace {pair.b.node_ip} src {pair.network(pair.other_nic)}.1 {gateway} {gateway} weight 2")
+    pair.a.net.ip(
+        f"route replace {pair.b.node_ip} src {pair.network(pair.other_nic)}.1 {gateway} {gateway} weight 2"
+    )
     return explain(pair, f"ip route get fibmatch {pair.b.node_ip}", cut_off=False)
 
 
 def through_other_nic(pair: Pair, options: str = "") -> None:
-    pair.a.net.ip(f"route replace {pair.b.node_ip} via {pair.network(pair.other_nic)}.254 {options}")
+    pair.a.net.ip(
+        f"route replace {pair.b.node_ip} via {pair.network(pair.other_nic)}.254 {options}"
+    )
 
 
 def other_nic(pair: Pair) -> str:
@@ -51,7 +68,9 @@ def other_nic(pair: Pair) -> str:
 
 def strict_filter(pair: Pair) -> str:
     if pair.set_up.node_ip == "loopback":
-        pair.a.net.sysctl({"ipv4/conf/lo/rp_filter": 1, f"ipv4/conf/{pair.nic}/rp_filter": 1})
+        pair.a.net.sysctl(
+            {"ipv4/conf/lo/rp_filter": 1, f"ipv4/conf/{pair.nic}/rp_filter": 1}
+        )
         if blamed := [one for one in pair.a.doctor() if one["code"] == "rp_filter"]:
             raise Stop(f"doctor blames a filter that drops nothing: {blamed}")
         return "no problem"
@@ -64,10 +83,22 @@ def vpn(selector: Callable[[Pair], str]) -> Callable[[Pair], str]:
     def case(pair: Pair) -> str:
         a, words = pair.a.net, selector(pair)
         a.attempt("ip", "link", "add", "vpn", "up", "type", "dummy")
-        a.ip("route replace default dev vpn table 7", f"route replace {OFFICE} via 172.16.0.254")
-        a.ip(f"rule add pref 100 {words} table 7", f"rule add pref 101 to {OFFICE} table 7")
+        a.ip(
+            "route replace default dev vpn table 7",
+            f"route replace {OFFICE} via 172.16.0.254",
+        )
+        a.ip(
+            f"rule add pref 100 {words} table 7",
+            f"rule add pref 101 to {OFFICE} table 7",
+        )
         if pair.set_up.ipv6 and words.startswith("iif"):
-            a.run("ip", "-6", "-batch", "-", text=f"route replace default dev vpn table 7\nrule add {words} table 7\n")
+            a.run(
+                "ip",
+                "-6",
+                "-batch",
+                "-",
+                text=f"route replace default dev vpn table 7\nrule add {words} table 7\n",
+            )
         result = mend(pair, "another route or rule has priority")
         if "dev vpn" not in a.ip(f"route get {OFFICE.partition('/')[0]}"):
             raise Stop("the command takes other packets out of the VPN")
@@ -91,8 +122,15 @@ def forwarding(pair: Pair) -> str:
         mend(pair, "tunl0.forwarding is 0")
         return result
     lan = Namespace()
-    a.ip(f"link add lan up type veth peer name eth0 netns {lan.path}", "address add 192.168.7.1/24 dev lan")
-    lan.ip("link set eth0 up", "address add 192.168.7.2/24 dev eth0", "route add default via 192.168.7.1")
+    a.ip(
+        f"link add lan up type veth peer name eth0 netns {lan.path}",
+        "address add 192.168.7.1/24 dev lan",
+    )
+    lan.ip(
+        "link set eth0 up",
+        "address add 192.168.7.2/24 dev eth0",
+        "route add default via 192.168.7.1",
+    )
     pair.router.ip("route add 192.168.7.0/24 via 172.16.0.1")
     done: list[str] = []
 
