@@ -1,5 +1,6 @@
 package io.onlink.feature.hostcheck;
 
+import java.util.Comparator;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -27,7 +28,10 @@ final class HostCheck {
         facts.notForwarding().forEach(path -> problems.add(notForwarding(path)));
         first(facts.detours(), (peer, link) -> problems.add(strictFilter(facts.underlay(), peer, link)));
         first(facts.sources(), (peer, wrong) -> problems.add(wrongSource(peer, wrong, facts)));
-        first(facts.shadowed(), (subnet, shadow) -> problems.add(shadowed(subnet, shadow, facts)));
+        facts.shadowed().entrySet().stream()
+                .min(Comparator.comparing((Map.Entry<Prefix, Shadows.Shadow> one) -> one.getValue().sparesWorkloads())
+                        .thenComparing(Map.Entry::getKey))
+                .ifPresent(worst -> problems.add(shadowed(worst.getKey(), worst.getValue(), facts)));
         if (facts.tracked() >= ALMOST_FULL) {
             String max = "net.netfilter.nf_conntrack_max";
             problems.add(Code.CONNTRACK
@@ -106,8 +110,7 @@ final class HostCheck {
                 .map(Prefix::toString)
                 .toList();
         String ip = subnet.family() == Family.IPV4 ? "ip" : "ip -6";
-        // Without workloads, only a program that binds itself to the node IP is affected.
-        return (shadow.fromNodeIp() && !shadow.own() ? problem.asNote() : problem)
+        return (shadow.sparesWorkloads() ? problem.asNote() : problem)
                 .run(
                         "'ip rule' shows the rule; exclude " + Problem.some(mesh)
                                 + " where that rule is configured, or until the next boot, run",

@@ -38,7 +38,12 @@ final class Shadows {
      * @param exit its link is empty if the packets are refused
      * @param fromNodeIp whether that is true only of packets with the node IP as their source
      */
-    record Shadow(boolean own, LinuxKernel.Exit exit, boolean fromNodeIp) {}
+    record Shadow(boolean own, LinuxKernel.Exit exit, boolean fromNodeIp) {
+        /** Returns whether only a program that binds itself to the node IP is affected. */
+        boolean sparesWorkloads() {
+            return fromNodeIp && !own;
+        }
+    }
 
     Shadows(LinuxKernel kernel, TunnelSettings settings, String workloads) throws KernelException {
         this.kernel = kernel;

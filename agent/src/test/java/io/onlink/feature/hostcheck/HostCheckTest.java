@@ -274,6 +274,15 @@ class HostCheckTest {
                                 + " another route or rule has priority; see 'ip rule' and 'ip route get 10.42.2.0'");
     }
 
+    @Test
+    void noteAboutAPeersSubnetDoesNotHideTheErrorOfTheOwnOne() {
+        LinuxKernel.Exit exit = new LinuxKernel.Exit("eth0", true, Optional.empty());
+        shadowed = Map.of(
+                Prefix.parse("10.42.0.0/24"), new Shadows.Shadow(false, exit, true),
+                Prefix.parse("10.42.1.0/24"), new Shadows.Shadow(true, exit, true));
+        assertThat(problems()).singleElement().matches(one -> !one.isNote());
+    }
+
     private static HostFacts.WrongSource wrongSource(String way) {
         return new HostFacts.WrongSource(Ipv4.parse("192.0.2.7"), way, way.isEmpty());
     }
