@@ -28,9 +28,7 @@ FLUSH_CONNTRACK = struct.pack("=IHHII4x", 20, 0x102, 1, 0, 0)
 
 def forget_connections(pair: Pair) -> None:
     """A flow that began before the firewall would pass it as established."""
-    with pair.a.net.open(
-        socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER
-    ) as kernel:
+    with pair.a.net.open(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as kernel:
         kernel.send(FLUSH_CONNTRACK)
 
 
@@ -40,11 +38,7 @@ def undo(pair: Pair, program: str) -> None:
 
 @contextmanager
 def ufw(outgoing: str, pair: Pair) -> Iterator[None]:
-    pair.a.net.run(
-        "sh",
-        "-ec",
-        f"ufw --force reset; ufw default {outgoing} outgoing; ufw --force enable",
-    )
+    pair.a.net.run("sh", "-ec", f"ufw --force reset; ufw default {outgoing} outgoing; ufw --force enable")
     try:
         yield
     finally:
@@ -68,37 +62,21 @@ def firewalld(pair: Pair) -> Iterator[None]:
         start("dbus-daemon", f"--config-file={BUS}.conf", "--nofork", "--nopidfile")
         expect("the bus does not start", pair, Path(BUS).exists)
         start("firewalld", "--nofork", "--nopid")
-        expect(
-            "firewalld does not start",
-            pair,
-            lambda: not a.attempt("firewall-cmd", "--state").returncode,
-        )
+        expect("firewalld does not start", pair, lambda: not a.attempt("firewall-cmd", "--state").returncode)
         if pair.a.kind == "own":
             # Onlink leaves the zone of the user's bridge to the user.
-            a.run(
-                "sh",
-                "-ec",
-                "firewall-cmd --permanent --zone=trusted --add-interface=br0; firewall-cmd --reload",
-            )
+            a.run("sh", "-ec", "firewall-cmd --permanent --zone=trusted --add-interface=br0; firewall-cmd --reload")
         yield
 
 
-def managed(
-    named: str, firewall: Callable[[Pair], AbstractContextManager[None]]
-) -> Callable[[Pair], str]:
+def managed(named: str, firewall: Callable[[Pair], AbstractContextManager[None]]) -> Callable[[Pair], str]:
     def case(pair: Pair) -> str:
         with IN_USE, firewall(pair):
             forget_connections(pair)
             result = mend(pair, named)
             forget_connections(pair)
-            expect(
-                "new flows do not pass on tunl0",
-                pair,
-                lambda: pair.uses("tunl0") and is_healthy(pair),
-            )
-            if admitted := {
-                one for one in pair.strangers(inbound=True) if one.startswith("to ")
-            }:
+            expect("new flows do not pass on tunl0", pair, lambda: pair.uses("tunl0") and is_healthy(pair))
+            if admitted := {one for one in pair.strangers(inbound=True) if one.startswith("to ")}:
                 raise Stop(f"the commands admit strangers: {admitted}")
         return result
 
