@@ -732,7 +732,7 @@ groups:
         # An obstacle that breaks a path raises a critical alert, which is enough.
         expr: |-
           onlink_host_obstacles > 0 unless on (job, instance) instance:onlink_stale
-          unless (onlink_host_obstacles{kind=~"firewall_input|rp_filter|source|shadowed"}
+          unless (onlink_host_obstacles{kind=~"firewall_input|firewall_forward|rp_filter|source|shadowed"}
             and on (job, instance) (instance:onlink_pair_faults:cause{kind=~"blocked|one_way|guard_drops"} or instance:onlink_alone))
         for: 15m
         labels:

@@ -1604,6 +1604,7 @@ tests:
       - { series: 'onlink_peer_verdict{job="onlink", instance="c", peer="a", verdict="protocol_4_dropped"}', values: '1x60' }
       - { series: 'onlink_peer_verdict{job="onlink", instance="c", peer="b", verdict="protocol_4_dropped"}', values: '1x60' }
       - { series: 'onlink_host_obstacles{job="onlink", instance="c", kind="firewall_input"}', values: '1x60' }
+      - { series: 'onlink_host_obstacles{job="onlink", instance="c", kind="firewall_forward"}', values: '1x60' }
       - { series: 'onlink_problems{job="onlink", instance="c", code="firewall_input"}', values: '1x60' }
       - { series: 'onlink_peer_encryption{job="onlink", instance="a", peer="c", state="negotiating"}', values: '1x60' }
     promql_expr_test:
