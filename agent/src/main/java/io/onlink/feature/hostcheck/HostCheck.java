@@ -1,6 +1,5 @@
 package io.onlink.feature.hostcheck;
 
-import java.util.Comparator;
 import io.onlink.base.inet.Family;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.inet.Prefix;
@@ -9,6 +8,7 @@ import io.onlink.core.status.Problem;
 import io.onlink.linux.rtnetlink.ForwardingSwitch;
 import io.onlink.linux.rtnetlink.ProcFiles;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,7 +29,8 @@ final class HostCheck {
         first(facts.detours(), (peer, link) -> problems.add(strictFilter(facts.underlay(), peer, link)));
         first(facts.sources(), (peer, wrong) -> problems.add(wrongSource(peer, wrong, facts)));
         facts.shadowed().entrySet().stream()
-                .min(Comparator.comparing((Map.Entry<Prefix, Shadows.Shadow> one) -> one.getValue().sparesWorkloads())
+                .min(Comparator.comparing((Map.Entry<Prefix, Shadows.Shadow> one) ->
+                                one.getValue().sparesWorkloads())
                         .thenComparing(Map.Entry::getKey))
                 .ifPresent(worst -> problems.add(shadowed(worst.getKey(), worst.getValue(), facts)));
         if (facts.tracked() >= ALMOST_FULL) {

@@ -133,7 +133,7 @@ final class UnderlayRoutes {
                 .anyMatch(way -> way.via().isTunnel() || way.outers().contains(Outer.WIREGUARD));
     }
 
-    /** Behind shared NAT, only the tunnel itself depends on that source. It is no fault that such a host uses WireGuard. */
+    /** Behind shared NAT, only the tunnel itself depends on that source. It is no fault to use WireGuard there. */
     private static boolean needsNodeIp(Hop hop) {
         SharedNat nat = hop.peer().nat();
         return !nat.separates() && (!nat.beside() || hop.way().via().isTunnel());
