@@ -4,6 +4,8 @@
 // usage: packet-cost LOAD ROUNDS NAME,SENDER,RECEIVER,ADDRESS...     SENDER and RECEIVER are network namespaces
 //
 //   small      one UDP flow of packets with 64 bytes
+//   batch      the same, but 32 packets wait in each queue, as on a host whose CPU is the limit. The sender's NIC must
+//              have tx-udp-segmentation off
 //   flows      1,000 such flows, which take turns
 //   bulk       one TCP stream
 //   exchange   requests and responses of one byte on a TCP connection
@@ -18,6 +20,7 @@
 #include <fcntl.h>
 #include <linux/sock_diag.h>
 #include <netinet/tcp.h>
+#include <netinet/udp.h>
 #include <sched.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -32,8 +35,8 @@ enum { SMALL_BYTES = 36, SMALL_BURST = 32, BLOCK_BYTES = 60000, BLOCK_BURST = 2,
 
 enum { FLOW_COUNT = 1000, EXCHANGE_BURST = 8, CONNECT_BURST = 2 };
 
-enum load { SMALL, FLOWS, BULK, EXCHANGE, CONNECT, LOADS };
-static const char *const LOAD_NAMES[LOADS] = {"small", "flows", "bulk", "exchange", "connect"};
+enum load { SMALL, BATCH, FLOWS, BULK, EXCHANGE, CONNECT, LOADS };
+static const char *const LOAD_NAMES[LOADS] = {"small", "batch", "flows", "bulk", "exchange", "connect"};
 
 struct path {
   const char *name;
@@ -52,7 +55,7 @@ static long must(long result, const struct path *path, const char *what) {
   return result;
 }
 
-static bool is_udp(void) { return load == SMALL || load == FLOWS; }
+static bool is_udp(void) { return load == SMALL || load == BATCH || load == FLOWS; }
 
 // Returns a handle for returning to that namespace.
 static int enter(const struct path *path, const char *namespace) {
@@ -111,6 +114,8 @@ static struct path open_path(char *text, int rounds) {
     // Connection tracking treats a flow differently until it has seen an answer.
     for (int i = 0; i < 2; i++) exchange(&path, path.senders[flow]);
   }
+  if (load == BATCH)
+    must(setsockopt(*path.senders, SOL_UDP, UDP_SEGMENT, &(int){SMALL_BYTES}, sizeof(int)), &path, "UDP_SEGMENT");
   // Later datagrams end in the receiver's full buffer.
   if (is_udp()) must(setsockopt(path.receiver, SOL_SOCKET, SO_RCVBUF, &(int){1}, sizeof(int)), &path, "SO_RCVBUF");
   return path;
@@ -127,6 +132,12 @@ static void send_small(struct path *path) {
   struct mmsghdr packets[SMALL_BURST];
   for (int i = 0; i < SMALL_BURST; i++) packets[i].msg_hdr = (struct msghdr){.msg_iov = &payload, .msg_iovlen = 1};
   if (sendmmsg(*path->senders, packets, SMALL_BURST, 0) != SMALL_BURST) err(1, "%s: sendmmsg", path->name);
+  path->sent += SMALL_BURST;
+}
+
+// The kernel cuts the datagram into packets at the sender's NIC, and queues them all before it handles the first.
+static void send_batch(struct path *path) {
+  must(send(*path->senders, block, SMALL_BURST * SMALL_BYTES, 0), path, "send");
   path->sent += SMALL_BURST;
 }
 
@@ -158,7 +169,8 @@ static void reconnect(struct path *path) {
 
 // Returns the nanoseconds that one burst takes.
 static double burst(struct path *path) {
-  static void (*const SEND[LOADS])(struct path *) = {send_small, send_flows, send_bulk, send_requests, reconnect};
+  static void (*const SEND[LOADS])(struct path *) = {send_small, send_batch,    send_flows,
+                                                     send_bulk,  send_requests, reconnect};
   must(setns(path->sender_namespace, CLONE_NEWNET), path, "setns");
   double began = now();
   SEND[load](path);
@@ -200,7 +212,7 @@ int main(int argc, char **argv) {
   int count = argc - 3, rounds = argc > 2 ? atoi(argv[2]) : 0;
   while (count > 0 && load < LOADS && strcmp(argv[1], LOAD_NAMES[load]) != 0) load++;
   if (count < 1 || count > MAX_PATHS || rounds < 1 || load == LOADS)
-    errx(64, "usage: packet-cost small|flows|bulk|exchange|connect ROUNDS NAME,SENDER,RECEIVER,ADDRESS...");
+    errx(64, "usage: packet-cost small|batch|flows|bulk|exchange|connect ROUNDS NAME,SENDER,RECEIVER,ADDRESS...");
   const rlim_t files = (count + 1) * (FLOW_COUNT + 2);
   if (load == FLOWS && setrlimit(RLIMIT_NOFILE, &(struct rlimit){files, files})) err(1, "setrlimit");
   cpu_set_t one;

@@ -3,16 +3,19 @@
 import contextlib
 import http.client
 import os
+import re
 import signal
 import socket
 import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Iterator
+from datetime import datetime
 from pathlib import Path
 
 NODE_IP, SEED = "172.31.9.1", "172.20.0.1"
-SETTINGS_OF_INIT = Path(__file__).resolve().parents[3] / "deploy/onlink.yaml"
+# A host with a fixed subnet and these flags does what one with an automatic subnet does, also in the last release.
+SETTINGS = "--bridge mybr0 --masquerade --overlay-unreachable --wireguard auto --relay auto --accept-keys"
 
 # The kernel handles the peers' TCP. All other packets go to the TUN device.
 PEERS_NETWORK = """\
@@ -99,7 +102,7 @@ class Host:
     def start(self) -> subprocess.Popen[str]:
         settings = f"--node-name me --node-ip {NODE_IP} --subnet 10.42.1.0/24 --seed {SEED} --encrypt {self.encrypt}"
         files = [f"--{flag}={self.directory}/{flag.split('-')[0]}" for flag in ("key-file", "run-dir", "state-dir")]
-        mesh = [f"--config={SETTINGS_OF_INIT}", "--overlay-cidr=10.0.0.0/8"]
+        mesh = [*SETTINGS.split(), "--config=/dev/null", "--overlay-cidr=10.0.0.0/8"]
         # A name server of this machine in 10.0.0.0/8 would leave the overlay without its unreachable route.
         no_dns = ["unshare", "--mount", "sh", "-c", 'mount --bind /dev/null /etc/resolv.conf; exec "$@"', "-"]
         return self.process(self.name, *no_dns, self.launcher, "agent", *mesh, *settings.split(), *files)
@@ -150,18 +153,27 @@ class Host:
             raise Failure(f"{len(live - routes)} routes are missing, and {len(routes - live)} are left over")
 
     @contextlib.contextmanager
-    def deletions(self) -> Iterator[set[str]]:
-        """Afterwards, the set has the destinations of all routes that were deleted meanwhile."""
-        deleted: set[str] = set()
+    def route_changes(self) -> Iterator[list[tuple[float, bool, str]]]:
+        """Afterwards, the list has the time of each change, whether it was a deletion, and the destination."""
+        changes: list[tuple[float, bool, str]] = []
         with tempfile.TemporaryFile("w+") as events:
-            command = ["ip", "-n", self.name, "-4", "-rcvbuf", "8000000", "monitor", "route"]
+            command = ["ip", "-n", self.name, "-4", "-tshort", "-rcvbuf", "8000000", "monitor", "route"]
             with subprocess.Popen(command, stdout=events) as monitor:
                 try:
-                    yield deleted
+                    yield changes
                 finally:
                     monitor.terminate()
             events.seek(0)
-            deleted.update(line.split()[1] for line in events if line.startswith("Deleted"))
+            for at, deleted, destination in re.findall(r"^\[(\S+)] (Deleted )?(\S+)", events.read(), re.MULTILINE):
+                changes.append((datetime.fromisoformat(at).timestamp(), bool(deleted), destination))
+
+    @contextlib.contextmanager
+    def deletions(self) -> Iterator[set[str]]:
+        """Afterwards, the set has the destinations of all routes that were deleted meanwhile."""
+        deleted: set[str] = set()
+        with self.route_changes() as changes:
+            yield deleted
+        deleted.update(destination for _, is_deletion, destination in changes if is_deletion)
 
     def cpu(self) -> float:
         """The agent's CPU time in seconds, from its clock_getcpuclockid(3)."""

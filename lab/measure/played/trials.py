@@ -13,7 +13,7 @@ from host import Failure, Host
 
 Figures = Iterator[tuple[str, float]]
 
-SETTLE_SECONDS, IDLE_SECONDS, EVENTS = 25, 60, 7
+SETTLE_SECONDS, IDLE_SECONDS, BUSY_SECONDS, EVENTS = 25, 60, 30, 7
 # An event costs until the agent has written its state files.
 AFTERMATH_SECONDS = 5.5
 NEWER_PAGES = ["/targets", "/v1/members", "/v1/members.json", "/v1/paths/all", "/v1/paths.json/all"]
@@ -79,6 +79,69 @@ def events(host: Host) -> Figures:
     }
     for kind, event in kinds.items():
         yield f"one {kind}, CPU ms", median(cost(event) for _ in range(EVENTS))
+
+
+def share(host: Host, seconds: float, times: int, change: Callable[[int], object]) -> float:
+    """Makes so many changes at even intervals, and returns the agent's share of a core in percent."""
+    cpu, began = host.cpu(), time.monotonic()
+    for number in range(times):
+        change(number)
+        host.wait(began + (number + 1) * seconds / times - time.monotonic())
+    return 100 * (host.cpu() - cpu) / (time.monotonic() - began)
+
+
+def busy(host: Host) -> Figures:
+    """Other programs change routes and start containers. One container stays, so that the bridge keeps its carrier."""
+
+    def container(number: int) -> None:
+        port = f"link add c{number} mtu 1440 up master mybr0 type veth peer name d{number} netns {host.far}"
+        host.ip(port + (f"\nlink del c{number - 1}" if number > 0 else ""))
+        host.ip(f"link set d{number} up", host.far)
+
+    container(-1)
+    host.wait(5)
+    yield "before other programs run, % of a core", share(host, BUSY_SECONDS, 1, lambda _: None)
+    routes = host.process(host.name, "ip", "-batch", "-", pipes=True)
+
+    def route(number: int) -> None:
+        print(f"route replace 100.64.0.0/24 via 172.31.9.{2 + number % 2}", file=routes.stdin, flush=True)
+
+    yield "23 foreign routes a second, % of a core", share(host, BUSY_SECONDS, 23 * BUSY_SECONDS, route)
+    yield "a container start a second, % of a core", share(host, BUSY_SECONDS, BUSY_SECONDS, container)
+
+
+def questions(host: Host) -> Figures:
+    """The median of 21 requests for a page that is about one peer or none."""
+
+    def cost(path: str) -> float:
+        cpu = host.cpu()
+        if not host.page(path):
+            raise Failure(f"the agent does not serve {path}")
+        return 1000 * (host.cpu() - cpu)
+
+    for path in "/readyz", "/v1/ip/worker-00000", "/v1/ping/worker-00000":
+        yield f"{path.removesuffix('/worker-00000')}, CPU ms", median(cost(path) for _ in range(21))
+
+
+def churn(host: Host) -> Figures:
+    """A join or a death each second. A death counts from the host's end until its route is deleted."""
+    events: dict[str, dict[str, float]] = {"join": {}, "kill": {}}
+
+    def change(number: int) -> None:
+        command = "kill" if number % 2 else "join"
+        began = time.time()
+        events[command][host.tell(command, 1)[0]] = began
+
+    with host.route_changes() as changes:
+        share(host, BUSY_SECONDS, BUSY_SECONDS, change)
+        yield "a join or a death each second, % of a core", share(host, 2 * BUSY_SECONDS, 2 * BUSY_SECONDS, change)
+        host.await_routes(30)
+        host.wait(1)
+    times = {(deleted, subnet): at for at, deleted, subnet in reversed(changes)}
+    joins = [times[False, subnet] - at for subnet, at in events["join"].items() if subnet not in events["kill"]]
+    deaths = [times[True, subnet] - at for subnet, at in events["kill"].items() if (True, subnet) in times]
+    yield "a join in that stream, worst, s", max(joins)
+    yield "a death in that stream, median, s", median(deaths)
 
 
 def verdict(host: Host) -> Figures:
@@ -161,4 +224,4 @@ def soak(host: Host, minutes: int) -> Figures:
     yield "highest RSS of the soak, MiB", host.memory("VmHWM")
 
 
-TRIALS = {trial.__name__: trial for trial in (idle, events, verdict, deaths, pages, isolated)}
+TRIALS = {trial.__name__: trial for trial in (idle, questions, busy, events, churn, verdict, deaths, pages, isolated)}
