@@ -11,6 +11,7 @@ import io.onlink.base.http.Response;
 import io.onlink.base.http.UserPages;
 import io.onlink.base.inet.Ipv4;
 import io.onlink.base.thread.Job;
+import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Code;
 import io.onlink.core.status.NodeStatus;
 import io.onlink.core.status.PeerStatus;
@@ -118,7 +119,7 @@ public final class ControlApi implements AutoCloseable {
             List<Subsystem> subsystems,
             SeedReport seeds,
             Optional<Ipv4> publicIp,
-            Function<Supplier<NodeStatus>, List<Endpoint>> featurePages,
+            Function<NodeStatus.Source, List<Endpoint>> featurePages,
             LoopWatchdog watchdog,
             AgentMetrics metrics,
             History history) {
@@ -191,11 +192,24 @@ public final class ControlApi implements AutoCloseable {
                         paths("/v1/paths.tty", status -> Response.lines(200, StatusTable.paths(status))),
                         paths("/v1/paths.json", status -> Response.json(StatusJson.paths(status))),
                         MeshApi.endpoints(() -> member.map(Member::mesh)),
-                        featurePages.apply(() -> status(false)))
+                        featurePages.apply(new QuickStatus()))
                 .flatMap(List::stream)
                 .toList();
         this.server = new HttpServer(all);
         this.forUsers = HttpServer.forAllUsers(UserPages.among(all, this::members, System::nanoTime));
+    }
+
+    /** This status reads nothing from the kernel. */
+    private final class QuickStatus implements NodeStatus.Source {
+        @Override
+        public NodeStatus get() {
+            return status(false);
+        }
+
+        @Override
+        public NodeStatus withDetailsOf(Set<NodeName> peers) {
+            return statusOf(peers);
+        }
     }
 
     /** Returns the subsystem that learns from each pass who may read the HTTP port. */
@@ -237,6 +251,10 @@ public final class ControlApi implements AutoCloseable {
         return status(new NodeStatus.Builder(agent.self(), thorough));
     }
 
+    private NodeStatus statusOf(Set<NodeName> peers) {
+        return status(new NodeStatus.Builder(agent.self(), false).detailsOnlyOf(peers));
+    }
+
     private NodeStatus status(NodeStatus.Builder status) {
         List<Problem> hangs = watchdog.problems();
         status.readyIf(hangs.isEmpty());
@@ -257,14 +275,15 @@ public final class ControlApi implements AutoCloseable {
     }
 
     Response ready() {
-        NodeStatus status = status(false);
-        return status.ready() ? Response.text(200, "ready") : Response.lines(503, StatusPage.notReady(status));
+        return statusOf(Set.of()).ready()
+                ? Response.text(200, "ready")
+                : Response.lines(503, StatusPage.notReady(status(false)));
     }
 
     private Response strictlyReady() {
-        NodeStatus status = status(false);
+        NodeStatus status = strict.needsPeers() ? status(false) : statusOf(Set.of());
         if (!status.ready()) {
-            return Response.lines(503, StatusPage.notReady(status));
+            return Response.lines(503, StatusPage.notReady(status(false)));
         }
         return strict.objection(status)
                 .map(text -> Response.lines(503, "not ready\n" + text + "\n"))

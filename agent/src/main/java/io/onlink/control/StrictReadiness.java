@@ -27,6 +27,11 @@ final class StrictReadiness {
         return ForwardingSwitch.read(family) != 0;
     }
 
+    /** Returns whether {@link #objection} looks at the details of the peers. */
+    boolean needsPeers() {
+        return !wasReady;
+    }
+
     /** Why this node is not ready, for a client without authentication. */
     Optional<String> objection(NodeStatus status) {
         if (!status.self().subnets().stream().map(Prefix::family).allMatch(forwards)
@@ -34,9 +39,12 @@ final class StrictReadiness {
                         .anyMatch(problem -> problem.code() == Code.FORWARDING && !problem.isNote())) {
             return Optional.of("forwarding is off; see 'onlink status'");
         }
+        if (wasReady) {
+            return Optional.empty();
+        }
         List<PeerStatus> live =
                 status.peers().stream().filter(peer -> peer.silence().isEmpty()).toList();
-        if (!wasReady && !live.isEmpty() && live.stream().allMatch(StrictReadiness::isRefused)) {
+        if (!live.isEmpty() && live.stream().allMatch(StrictReadiness::isRefused)) {
             return Optional.of(
                     "encryption is required, and no running peer offers it; upgrade them with encrypt: prefer first");
         }

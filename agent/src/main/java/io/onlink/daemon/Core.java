@@ -70,6 +70,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -178,7 +179,7 @@ final class Core {
     }
 
     /** Creates the HTTP server, with the reports on this host's address and disk. It opens no socket yet. */
-    ControlApi api(Startup startup, Function<Supplier<NodeStatus>, List<Endpoint>> featurePages) {
+    ControlApi api(Startup startup, Function<NodeStatus.Source, List<Endpoint>> featurePages) {
         control.addresses(startup.links().nodeIp(), List.of());
         metrics.add(passMetrics);
         add(new AddressReport(startup.links(), history));
@@ -202,7 +203,7 @@ final class Core {
 
     /** Returns the listener that passes the events of gossip and kernel to the loop. */
     EventRouter router(Startup startup) {
-        return new EventRouter(events, convergence, attribution, startup.keyProofs());
+        return new EventRouter(events, convergence, attribution, startup.keyProofs(), subsystems);
     }
 
     /** Takes this host's subnets as final, and returns them. */
@@ -297,6 +298,9 @@ final class Core {
             throws KernelException {
         PeerCacheFile peerCache = new PeerCacheFile(startup.memory().directory());
         KernelMonitor monitor = resources.add(KernelMonitor.start(startup.linux(), router));
+        monitor.watchReplacementsIn(Stream.of(startup.rules().overlay(), config.acceptLans(), config.lans())
+                .flatMap(List::stream)
+                .toList());
         SignOfLife hosts = Node.signOfLife(gossip.sockets, gossip.driver, liveness);
         boolean newMesh = startup.memory().startsNewMesh(startup.keys().keyring());
         Agent agent = tunnel.node.agent(new AgentContext(

@@ -7,15 +7,22 @@ import io.onlink.core.loop.EventQueue;
 import io.onlink.core.mesh.Advertisement;
 import io.onlink.core.mesh.MembershipSnapshot;
 import io.onlink.core.mesh.member.KeyProofs;
+import io.onlink.extension.Subsystem;
 import io.onlink.linux.rtnetlink.KernelMonitor;
 import io.onlink.observe.ConvergenceTimer;
 import io.onlink.observe.history.ChangeAttribution;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes the callbacks of gossip and the kernel monitor to the event queue and to the parts that observe them. */
-record EventRouter(EventQueue events, ConvergenceTimer convergence, ChangeAttribution attribution, KeyProofs proofs)
+record EventRouter(
+        EventQueue events,
+        ConvergenceTimer convergence,
+        ChangeAttribution attribution,
+        KeyProofs proofs,
+        List<Subsystem> subsystems)
         implements Membership.Listener, KernelMonitor.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(EventRouter.class);
 
@@ -37,6 +44,11 @@ record EventRouter(EventQueue events, ConvergenceTimer convergence, ChangeAttrib
     @Override
     public void changed() {
         events.kernelChanged();
+    }
+
+    @Override
+    public void portsChanged() {
+        subsystems.forEach(Subsystem::portsChanged);
     }
 
     @Override

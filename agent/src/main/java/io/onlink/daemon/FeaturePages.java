@@ -37,7 +37,7 @@ public record FeaturePages(
         Optional<NameService> nameService) {
     /** Returns the endpoints. They are served from the start, while {@code joined} is still empty. */
     public static List<Endpoint> endpoints(
-            LiveConfig settings, Supplier<Optional<FeaturePages>> joined, Supplier<NodeStatus> status) {
+            LiveConfig settings, Supplier<Optional<FeaturePages>> joined, NodeStatus.Source status) {
         return Stream.of(
                         ServicesPage.endpoints(() -> joined.get().map(FeaturePages::services)),
                         AccessPage.endpoints(settings::get, status),

@@ -54,6 +54,9 @@ public interface Subsystem extends Source, AutoCloseable {
     /** Receives the report of each pass. It runs on the loop's thread, so it must not block. */
     default void afterPass(PassReport report) {}
 
+    /** Is called, on any thread, when a container has got or lost a port of a bridge. That causes no pass. */
+    default void portsChanged() {}
+
     /** Receives the mesh keys after they have changed. Any thread may call this. */
     default void keysChanged(Keyring keys) {}
 

@@ -51,8 +51,9 @@ public final class NodeName implements Comparable<NodeName> {
      * with or without {@code .onlink}. If there is none, the result has all names with the word before their first dot.
      */
     public static List<NodeName> called(String word, Collection<NodeName> names) {
+        String bare = word.endsWith(DOMAIN) ? word.substring(0, word.length() - DOMAIN.length()) : word;
         List<NodeName> exact = names.stream()
-                .filter(name -> word.equals(name.text) || word.equals(name.text + DOMAIN))
+                .filter(name -> word.equals(name.text) || bare.equals(name.text))
                 .limit(1)
                 .toList();
         return exact.isEmpty()

@@ -8,15 +8,19 @@ import io.onlink.core.mesh.Peer;
 import io.onlink.core.mesh.claim.PeerView;
 import io.onlink.core.mesh.claim.Rejection;
 import io.onlink.core.mesh.member.Silence;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of this host's peers and problems, from which {@code onlink status} and the HTTP pages are made.
@@ -50,6 +54,12 @@ public record NodeStatus(
      * @param encrypt its setting {@code encrypt}: off, prefer or require
      */
     public record Self(String name, Ipv4 nodeIp, List<Prefix> subnets, String version, String encrypt) {}
+
+    /** Makes the present status. Any thread may call these methods. */
+    public interface Source extends Supplier<NodeStatus> {
+        /** See {@link Builder#detailsOnlyOf}. */
+        NodeStatus withDetailsOf(Set<NodeName> peers);
+    }
 
     /** A labelled line of information in {@code onlink status}. */
     public record Line(String label, String text) {}
@@ -89,11 +99,13 @@ public record NodeStatus(
      * a host counts before a subnet or LAN that contains it.
      */
     public List<NodeName> called(String word) {
-        return Stream.of(
-                        NodeName.called(word, names()),
-                        peersWith(peer -> peer.nodeIp().toString().equals(word)),
-                        peersWith(peer -> peer.hostAddress().shown().toString().equals(word)),
-                        owners(word))
+        return Stream.<Supplier<List<NodeName>>>of(
+                        () -> NodeName.called(word, names()),
+                        () -> peersWith(peer -> peer.nodeIp().toString().equals(word)),
+                        () -> peersWith(
+                                peer -> peer.hostAddress().shown().toString().equals(word)),
+                        () -> owners(word))
+                .map(Supplier::get)
                 .filter(found -> !found.isEmpty())
                 .findFirst()
                 .orElse(List.of());
@@ -148,6 +160,7 @@ public record NodeStatus(
         private boolean viewComplete;
         private boolean ready = true;
         private boolean errorsOnly;
+        private @Nullable Set<NodeName> detailed;
         private String notProbing = "the agent is starting";
 
         /** Begins a status. A {@code thorough} one is for a person, and has details that are read from the kernel. */
@@ -180,6 +193,33 @@ public record NodeStatus(
 
         public boolean wantsPeers() {
             return !errorsOnly;
+        }
+
+        /**
+         * Leaves out all other peers and their problems, which cost the most time in a large mesh. With no peers, the
+         * status lists all without their details, so that a name can be looked up. It says in any case whether this
+         * host is ready.
+         */
+        public Builder detailsOnlyOf(Set<NodeName> peers) {
+            detailed = peers;
+            return this;
+        }
+
+        /** Returns the peers whose details are wanted, or nothing if those of all peers are. */
+        public Optional<Set<NodeName>> detailed() {
+            return Optional.ofNullable(detailed);
+        }
+
+        /** Returns the items of the peers whose details are wanted. */
+        public <T> List<T> detailed(List<T> all, Function<T, NodeName> peer) {
+            Set<NodeName> names = detailed;
+            return names == null
+                    ? all
+                    : names.isEmpty()
+                            ? List.of()
+                            : all.stream()
+                                    .filter(one -> names.contains(peer.apply(one)))
+                                    .toList();
         }
 
         public void readyIf(boolean condition) {
@@ -237,20 +277,35 @@ public record NodeStatus(
             pairs.put(peer, pair);
         }
 
+        private PeerStatus peer(Peer peer) {
+            return new PeerStatus(
+                    peer,
+                    Optional.ofNullable(silent.get(peer.name())),
+                    routes.getOrDefault(peer.name(), List.of()),
+                    paths.getOrDefault(peer.name(), List.of()),
+                    Optional.ofNullable(pairs.get(peer.name())));
+        }
+
         public NodeStatus build() {
             List<Problem> all = new ArrayList<>(problems);
             if (!ready && all.stream().allMatch(Problem::isNote)) {
                 all.add(Code.STARTING.error("starting").advise("ask again in a few seconds"));
             }
-            List<PeerStatus> peers = view.peers().stream()
-                    .filter(peer -> wantsPeers())
-                    .map(peer -> new PeerStatus(
-                            peer,
-                            Optional.ofNullable(silent.get(peer.name())),
-                            routes.getOrDefault(peer.name(), List.of()),
-                            paths.getOrDefault(peer.name(), List.of()),
-                            Optional.ofNullable(pairs.get(peer.name()))))
-                    .toList();
+            List<Peer> listed = !wantsPeers()
+                    ? List.of()
+                    : Set.of().equals(detailed) ? view.peers() : detailed(view.peers(), Peer::name);
+            List<PeerStatus> onDemand = new AbstractList<>() {
+                @Override
+                public PeerStatus get(int index) {
+                    return peer(listed.get(index));
+                }
+
+                @Override
+                public int size() {
+                    return listed.size();
+                }
+            };
+            List<PeerStatus> peers = detailed == null ? List.copyOf(onDemand) : onDemand;
             return new NodeStatus(
                     self,
                     ready,

@@ -122,6 +122,14 @@ public final class AccessControl implements Subsystem {
         }
     }
 
+    @Override
+    public void portsChanged() {
+        OtherAddressWatch watch = otherAddresses;
+        if (watch != null) {
+            watch.linksChanged();
+        }
+    }
+
     private void repaired() {
         String text = "another program changed or removed the access rules; restored them";
         repairs.incrementAndGet();

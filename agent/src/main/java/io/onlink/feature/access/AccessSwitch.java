@@ -177,6 +177,11 @@ public final class AccessSwitch implements Subsystem, Protection {
     }
 
     @Override
+    public void portsChanged() {
+        running().ifPresent(AccessControl::portsChanged);
+    }
+
+    @Override
     public void describe(NodeStatus.Builder to) {
         running().ifPresent(access -> access.describe(to));
         obstacle()

@@ -43,12 +43,16 @@ final class OtherAddressWatch implements AutoCloseable {
     /** Takes the links that a pass has seen. */
     synchronized void follow(Dump now, boolean isResync) {
         if (!now.links().equals(dump.links())) {
-            readings = 0;
-            job.runWithin(PAUSES.get(0));
+            linksChanged();
         } else if (isResync) {
             job.runWithin(Duration.ZERO);
         }
         dump = now;
+    }
+
+    synchronized void linksChanged() {
+        readings = 0;
+        job.runWithin(PAUSES.get(0));
     }
 
     private void read() {

@@ -372,7 +372,8 @@ public final class Encryption implements Subsystem, Protection, EncryptionThread
     @Override
     public void describe(NodeStatus.Builder to) {
         problems.current().forEach(to::problem);
-        new EncryptionStatus(own.config(), support, own.upgrade()).describe(report.peers(), this::status, to);
+        new EncryptionStatus(own.config(), support, own.upgrade())
+                .describe(to.detailed(report.peers(), Peer::name), this::status, to);
     }
 
     @Override

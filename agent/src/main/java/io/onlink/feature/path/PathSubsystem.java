@@ -251,7 +251,7 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        List<PathStatus> all = thread.read(paths -> paths.statuses(System.nanoTime()));
+        List<PathStatus> all = thread.read(paths -> paths.statuses(to.detailed(), System.nanoTime()));
         to.paths(
                 all,
                 settings.probed().isEmpty() ? "probe is set to false" : started == null ? "the agent is starting" : "");
@@ -268,7 +268,7 @@ public final class PathSubsystem implements Subsystem, ProbeResults, TunnelQuest
                         .map(probes -> probes.prober().counts())
                         .toList())
                 .forEach(counts -> PathMetrics.measure(counts, to));
-        PathStatus.worstOfEachPeer(thread.read(paths -> paths.statuses(System.nanoTime()))).stream()
+        PathStatus.worstOfEachPeer(thread.read(paths -> paths.statuses(Optional.empty(), System.nanoTime()))).stream()
                 .sorted(Comparator.comparingInt(PathStatus::severity).reversed())
                 .forEach(path -> PathMetrics.measure(path, to));
     }

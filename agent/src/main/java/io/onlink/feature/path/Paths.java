@@ -334,9 +334,9 @@ public final class Paths implements ProbeResults {
     }
 
     /** One path for each peer and family, IPv4 first. */
-    List<PathStatus> statuses(long now) {
+    List<PathStatus> statuses(Optional<Set<NodeName>> only, long now) {
         return all().stream()
-                .flatMap(probes -> probes.paths(now).stream())
+                .flatMap(probes -> probes.paths(only, now).stream())
                 .map(diagnosis::judged)
                 .toList();
     }

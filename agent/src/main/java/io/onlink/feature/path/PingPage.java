@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -26,20 +27,26 @@ public final class PingPage {
 
     /** Returns the pages of {@code onlink ip} and {@code ping}. {@code paths} is empty until this host has joined. */
     public static List<Endpoint> endpoints(
-            Config config, Supplier<NodeStatus> status, Supplier<Optional<PathSubsystem>> paths) {
+            Config config, NodeStatus.Source status, Supplier<Optional<PathSubsystem>> paths) {
         return List.of(
                 Endpoint.below(
                         "/v1/ip/",
-                        name -> address(status.get(), name, config.bridge().isPresent())),
+                        name -> address(
+                                about(name, status), name, config.bridge().isPresent())),
                 // The status lists a path only after a pass of the loop, so the probes exist when a peer is pinged.
                 new Endpoint(
                         "GET",
                         "/v1/ping/",
                         false,
                         name -> ping(
-                                status.get(),
+                                about(name, status),
                                 name,
                                 (peer, family) -> paths.get().orElseThrow().ping(peer, family))));
+    }
+
+    private static NodeStatus about(String word, NodeStatus.Source status) {
+        NodeStatus names = status.withDetailsOf(Set.of());
+        return word.isEmpty() ? names : status.withDetailsOf(Set.copyOf(names.called(word)));
     }
 
     /** Answers with the address of the host {@code word}. "" means this host, whose bridge's address is preferred. */

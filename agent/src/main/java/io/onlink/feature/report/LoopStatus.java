@@ -87,13 +87,13 @@ public final class LoopStatus implements Subsystem {
         now.view().reportedBy(name).stream()
                 .filter(claim -> !nameLost || claim.reason() != Rejection.Reason.OWN_NAME)
                 .forEach(claim -> to.problem(isOfOtherFamily(claim, to.self()) ? otherFamily(claim) : refused(claim)));
-        for (Peer peer : now.view().peers()) {
+        for (Peer peer : to.detailed(now.view().peers(), Peer::name)) {
             Optional.ofNullable(now.silent().get(peer.name())).ifPresent(state -> to.problem(silent(peer, state)));
         }
         if (!to.wantsPeers()) {
             return;
         }
-        for (Hop hop : hops) {
+        for (Hop hop : to.detailed(hops, one -> one.peer().name())) {
             to.route(hop.peer().name(), route(hop));
             if (!now.tunnelUp()) {
                 hop.peer().destinations().forEach(subnet -> to.unrouted(subnet, "the tunnel " + tunnel + " is down"));

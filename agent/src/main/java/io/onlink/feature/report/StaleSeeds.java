@@ -62,7 +62,7 @@ public final class StaleSeeds implements Subsystem {
 
     @Override
     public void describe(NodeStatus.Builder to) {
-        if (alive().orElse(1) == 0) {
+        if (to.detailed().isEmpty() && alive().orElse(1) == 0) {
             to.problem(Code.STALE_SEEDS
                     .note("no seed in the settings is a live member (" + SeedReport.names(seeds)
                             + "), so a new host with these settings cannot join")

@@ -50,6 +50,9 @@ public final class Workloads implements Subsystem {
     /** How often it is asked whether files or rules have changed. */
     private static final Duration REPAIR = Duration.ofSeconds(5);
 
+    /** The ports of the bridge are read this long after a change, so that one reading covers a container's start. */
+    private static final Duration PORTS = Duration.ofMillis(200);
+
     /** Least time between two checks of the bridge for the log. That costs a request for each container. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -69,6 +72,7 @@ public final class Workloads implements Subsystem {
     private final Optional<DetachedPorts> ports;
 
     private final AtomicBoolean news = new AtomicBoolean();
+    private final AtomicBoolean newPorts = new AtomicBoolean();
 
     /** Destinations that have got a route, and whose packets may have taken the default route until then. */
     private final Set<Prefix> newRoutes = ConcurrentHashMap.newKeySet();
@@ -174,6 +178,14 @@ public final class Workloads implements Subsystem {
         }
     }
 
+    @Override
+    public void portsChanged() {
+        if (lastPass != null) {
+            newPorts.set(true);
+            job.runWithin(PORTS);
+        }
+    }
+
     /** No flow begins under the unreachable route of the overlay, so most joins need no reading of the tracked connections. */
     private void noteNewRoutes(ReconcileResult result) {
         Set<Prefix> closed = new HashSet<>(config.overlay());
@@ -204,7 +216,9 @@ public final class Workloads implements Subsystem {
         boolean isNew = news.getAndSet(false);
         PassReport pass = Objects.requireNonNull(lastPass);
         ReconcileResult result = Objects.requireNonNull(pass.result());
+        boolean hasNewPorts = newPorts.getAndSet(false);
         boolean known = isNew
+                || hasNewPorts
                 || mtu.hasExpired(result.workloadMtu(), System.nanoTime())
                 || setup.waitsForRoot()
                 || ports.flatMap(DetachedPorts::problem).isPresent()
@@ -217,7 +231,7 @@ public final class Workloads implements Subsystem {
         }
         lastStamps = stamps;
         ports.ifPresent(DetachedPorts::update);
-        followPorts(result.workloadMtu(), result.dump().links());
+        followPorts(result.workloadMtu(), result.dump().links(), hasNewPorts);
         WorkloadPage next = WorkloadPage.after(config, network(result.workloadMtu()), pass, setup::apply);
         Set<Prefix> routed = Set.copyOf(newRoutes);
         newRoutes.removeAll(routed);
@@ -233,9 +247,10 @@ public final class Workloads implements Subsystem {
         job.runWithin(REPAIR);
     }
 
-    private void followPorts(int fresh, List<Link> links) {
+    /** The links are those of the last pass, so they lack any new ports. */
+    private void followPorts(int fresh, List<Link> links, boolean hasNewPorts) {
         try {
-            if (mtu.dependsOnPorts(fresh, links)
+            if ((hasNewPorts || mtu.dependsOnPorts(fresh, links))
                     && mtu.follow(fresh, WorkloadMtu.ports(network(fresh), links), System.nanoTime())) {
                 mtuChanged.run();
             }

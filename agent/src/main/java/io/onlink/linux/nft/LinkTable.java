@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class LinkTable implements AutoCloseable {
     /** The transaction for a host with some thousand links fits into this many bytes. */
     private static final int MAX_TRANSACTION_BYTES = 1 << 20;
+
+    /** These are the netlink ports through which this process writes such tables. */
+    private static final Set<Integer> PORTS = ConcurrentHashMap.newKeySet();
 
     private final String name;
     private @Nullable NetlinkConnection connection;
@@ -52,6 +57,7 @@ public final class LinkTable implements AutoCloseable {
         removed = false;
         if (connection == null) {
             connection = OwnedTable.connect(MAX_TRANSACTION_BYTES);
+            PORTS.add(connection.port());
         }
         int before = generation;
         generation = new NftReader(connection, NftUapi.NFPROTO_INET, name, true).generation();
@@ -61,6 +67,11 @@ public final class LinkTable implements AutoCloseable {
         compared = wanted.get();
         OwnedTable.of(connection, name).ensure(wanted.get().content());
         return true;
+    }
+
+    /** Returns whether a notification from this netlink port is about such a table's own update. Any thread may ask. */
+    public static boolean writesThrough(int port) {
+        return PORTS.contains(port);
     }
 
     /** Returns the elements of a set with these links. */
@@ -85,6 +96,7 @@ public final class LinkTable implements AutoCloseable {
     @Override
     public void close() {
         if (connection != null) {
+            PORTS.remove(connection.port());
             connection.close();
         }
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
     private static final int IFA_TARGET_NETNSID = 10;
 
     /** Docker attaches such a port before it moves the other end into the container. */
-    private static final String RUNTIME_PORT = "veth[0-9a-f]{7}";
+    private static final Pattern RUNTIME_PORT = Pattern.compile("veth[0-9a-f]{7}");
 
     /** A port, and where its other end is; {@code namespace} is negative if that is not in another one. */
     private record Veth(LinkMessage link, int master, int namespace, int peerIndex) {}
@@ -108,8 +109,7 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
             boolean inside = link.kind().equals("bridge")
                     && ports.stream()
                             .allMatch(port -> port.namespace >= 0
-                                    || (port.link.kind().equals("veth")
-                                            && port.link.name().matches(RUNTIME_PORT)))
+                                    || (port.link.kind().equals("veth") && isNamedByRuntime(port.link.name())))
                     && link.networks().noneMatch(network -> underlay.stream().anyMatch(network::contains));
             if (inside
                     && (ContainerBridges.hasRuntimeName(link.name())
@@ -121,6 +121,10 @@ public record BridgePort(String name, int mtu, List<Ip> addresses) {
             }
         }
         return new ContainerBridges(names, except);
+    }
+
+    static boolean isNamedByRuntime(String port) {
+        return RUNTIME_PORT.matcher(port).matches();
     }
 
     /** All addresses of the containers on a bridge, also those in their other networks. */

@@ -38,6 +38,11 @@ public final class KernelMonitor implements AutoCloseable {
 
     private static final int REVENTS_OFFSET = 6;
 
+    // These are from linux/netconf.h.
+    private static final int NETCONFMSG_BYTES = 4;
+    private static final int NETCONFA_FORWARDING = 2;
+    private static final int NETCONFA_RP_FILTER = 3;
+
     /** Delay after an error until the socket is opened again. */
     private static final int REOPEN_DELAY_MILLIS = 1000;
 
@@ -59,6 +64,12 @@ public final class KernelMonitor implements AutoCloseable {
 
     private volatile List<Ipv4> nodeIps = List.of();
 
+    /** Our routes can lead into these ranges. Until they are known, they can lead anywhere. */
+    private volatile @Nullable List<Prefix> ranges;
+
+    private final ContainerPorts ports = new ContainerPorts();
+    private boolean portsChanged;
+
     /** Called on the monitor's thread. Implementations must return quickly. */
     public interface Listener {
         /**
@@ -66,6 +77,9 @@ public final class KernelMonitor implements AutoCloseable {
          * routes.
          */
         void changed();
+
+        /** Called after a container has got or lost a port of a bridge, which is no reason for {@link #changed}. */
+        default void portsChanged() {}
 
         /** Called after notifications were lost. Anything may have changed. */
         void overrun();
@@ -179,6 +193,7 @@ public final class KernelMonitor implements AutoCloseable {
                     if (!open) {
                         socket = source.open();
                         open = true;
+                        ports.clear();
                         listener.overrun();
                     }
                     listen();
@@ -240,10 +255,14 @@ public final class KernelMonitor implements AutoCloseable {
         }
         if (overrun) {
             overruns.increment();
+            ports.clear();
             listener.overrun();
         } else if (changed) {
             listener.changed();
+        } else if (portsChanged) {
+            listener.portsChanged();
         }
+        portsChanged = false;
     }
 
     private boolean hasForeignChange(MessageReader message) throws NetlinkException {
@@ -281,8 +300,13 @@ public final class KernelMonitor implements AutoCloseable {
 
     private boolean isRelevant(MessageReader message) throws NetlinkException {
         return switch (message.type()) {
-            case Uapi.RTM_NEWLINK, Uapi.RTM_DELLINK, Uapi.RTM_NEWNETCONF, Uapi.RTM_NEWNEXTHOP, Uapi.RTM_DELNEXTHOP ->
-                true;
+            case Uapi.RTM_NEWLINK, Uapi.RTM_DELLINK -> {
+                boolean port = ports.isAboutPort(message);
+                portsChanged |= port;
+                yield !port;
+            }
+            case Uapi.RTM_NEWNETCONF -> !announcesNewLink(message);
+            case Uapi.RTM_NEWNEXTHOP, Uapi.RTM_DELNEXTHOP -> true;
             case Uapi.RTM_NEWADDR, Uapi.RTM_DELADDR -> isRelevantAddress(message);
             // If another program replaces our route, the kernel announces only the new route, with that program's
             // protocol.
@@ -290,7 +314,7 @@ public final class KernelMonitor implements AutoCloseable {
                 OwnershipMark.isManaged(message)
                         || RouteMessage.isDefault(message)
                         || leadsToNodeIp(message)
-                        || (RouteMessage.isMain(message) && (message.flags() & Uapi.NLM_F_REPLACE) != 0);
+                        || mayReplaceOurRoute(message);
             // A new default route changes the gateway, which no peer may claim.
             case Uapi.RTM_DELROUTE ->
                 OwnershipMark.isManaged(message)
@@ -299,6 +323,24 @@ public final class KernelMonitor implements AutoCloseable {
                         || leadsToNodeIp(message);
             default -> false;
         };
+    }
+
+    /** A new link gets all its settings in one message, and is announced itself. A change has only one setting. */
+    private static boolean announcesNewLink(MessageReader message) throws NetlinkException {
+        return message.attributes(NETCONFMSG_BYTES).find(NETCONFA_FORWARDING)
+                && message.attributes(NETCONFMSG_BYTES).find(NETCONFA_RP_FILTER);
+    }
+
+    /** Reports a replaced route only if its destination overlaps these ranges. Any thread may call this. */
+    public void watchReplacementsIn(List<Prefix> routed) {
+        ranges = List.copyOf(routed);
+    }
+
+    private boolean mayReplaceOurRoute(MessageReader message) throws NetlinkException {
+        List<Prefix> routed = ranges;
+        return RouteMessage.isMain(message)
+                && (message.flags() & Uapi.NLM_F_REPLACE) != 0
+                && (routed == null || routed.stream().anyMatch(RouteMessage.destination(message)::overlaps));
     }
 
     /** Each router advertisement renews IPv6 addresses, so only their removal counts. */

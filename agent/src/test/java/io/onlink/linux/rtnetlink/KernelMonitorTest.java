@@ -3,6 +3,7 @@ package io.onlink.linux.rtnetlink;
 import static io.onlink.linux.Namespace.inside;
 import static io.onlink.linux.Namespace.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.onlink.Patience;
@@ -28,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,7 @@ class KernelMonitorTest {
     private static class Counter implements KernelMonitor.Listener {
         final AtomicInteger changes = new AtomicInteger();
         final AtomicInteger overruns = new AtomicInteger();
+        final AtomicInteger ports = new AtomicInteger();
         final List<String> echoes = new CopyOnWriteArrayList<>();
         final List<String> touches = new CopyOnWriteArrayList<>();
         final List<String> failures = new CopyOnWriteArrayList<>();
@@ -50,6 +53,11 @@ class KernelMonitorTest {
         @Override
         public void changed() {
             changes.incrementAndGet();
+        }
+
+        @Override
+        public void portsChanged() {
+            ports.incrementAndGet();
         }
 
         @Override
@@ -188,6 +196,95 @@ class KernelMonitorTest {
                 assertThat(monitor).isNotNull();
             }
         });
+    }
+
+    @Test
+    void replacedRouteIsReportedOnlyWithinTheRangesOfTheMesh() throws Exception {
+        inside(() -> {
+            Counter counter = new Counter();
+            run("ip route add 100.64.0.0/24 dev far");
+            run("ip route add 10.42.2.0/24 dev far");
+            try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL);
+                    KernelMonitor monitor = KernelMonitor.start(kernel, counter)) {
+                monitor.watchReplacementsIn(List.of(Prefix.parse("10.42.0.0/16")));
+                run("ip route replace 100.64.0.0/24 dev tunl1");
+                run("ip route replace 10.42.2.0/24 dev tunl1");
+                await().until(() -> counter.changes.get() > 0);
+                assertThat(counter.touches).singleElement().asString().startsWith("10.42.2.0/24 ");
+            }
+        });
+    }
+
+    /** Checks the changes that these lines for ip cause, on a bridge with one running container and one new veth. */
+    private static void afterFirstContainer(String lines, BiConsumer<List<String>, Counter> check) throws Exception {
+        inside(() -> {
+            Counter counter = new Counter();
+            try (LinuxKernel kernel = LinuxKernel.open(Namespace.TUNNEL);
+                    KernelMonitor monitor = KernelMonitor.start(kernel, counter)) {
+                Namespace.feed("ip -batch -", """
+                        link add br0 up type bridge
+                        link add veth0000001 mtu 1500 master br0 up type veth peer name first
+                        link set first up
+                        link show first
+                        link show veth0000001
+                        link show br0
+                        link set veth0000001 alias running
+                        link add veth0000002 type veth peer name second
+                        route add 10.42.8.0/24 dev far proto 114
+                        """);
+                await().until(() -> counter.touches.stream().anyMatch(one -> one.startsWith("10.42.8.0/24 ")));
+                counter.touches.clear();
+                Namespace.feed("ip -batch -", lines.replace("; ", "\n") + "\nroute del 10.42.8.0/24\n");
+                await().until(() -> counter.touches.stream().anyMatch(one -> one.startsWith("10.42.8.0/24 ")));
+                check.accept(counter.touches.subList(0, counter.touches.size() - 1), counter);
+                assertThat(monitor.overruns()).isZero();
+            }
+        });
+    }
+
+    @Test
+    void portOfAContainerIsAnnounced() throws Exception {
+        afterFirstContainer("link show br0", (changes, counter) -> {
+            int before = counter.ports.get();
+            assertThatCode(() -> run("ip link set veth0000002 master br0")).doesNotThrowAnyException();
+            await().until(() -> counter.ports.get() > before);
+        });
+    }
+
+    @Test
+    void furtherVethIntoAnotherNamespaceIsNoChange() throws Exception {
+        Process container = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; read end").start();
+        try {
+            assertThat(container.getInputStream().read()).isEqualTo('\n');
+            afterFirstContainer(
+                    "link add web up master br0 type veth peer name eth0 netns " + container.pid() + "; link del web",
+                    (changes, counter) -> assertThat(changes).isEmpty());
+        } finally {
+            container.destroy();
+        }
+    }
+
+    @Test
+    void furtherContainerOnABridgeIsNoChange() throws Exception {
+        afterFirstContainer(
+                "link add veth0000003 type veth peer name third; link set veth0000003 master br0;"
+                        + " link set veth0000003 up; link del veth0000003",
+                (changes, counter) -> assertThat(changes).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "link set veth0000002 up; link set second up; link show second",
+                "link set second master br0 up",
+                "link set veth0000001 nomaster",
+                "link set br0 mtu 1400",
+                "link add br1 type bridge",
+                "address add 192.168.9.1/24 dev second",
+                "link del br0"
+            })
+    void otherUseOfAVethOrBridgeIsAChange(String lines) throws Exception {
+        afterFirstContainer(lines, (changes, counter) -> assertThat(changes).isNotEmpty());
     }
 
     @Test

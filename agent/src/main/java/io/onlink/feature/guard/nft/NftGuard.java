@@ -20,6 +20,7 @@ import io.onlink.linux.netlink.NetlinkError;
 import io.onlink.linux.netlink.NetlinkException;
 import io.onlink.linux.netlink.NetlinkSocket;
 import io.onlink.linux.netlink.Uapi;
+import io.onlink.linux.nft.LinkTable;
 import io.onlink.linux.nft.NftBatch;
 import io.onlink.linux.nft.NftElement;
 import io.onlink.linux.nft.NftReader;
@@ -372,7 +373,7 @@ public final class NftGuard implements Guard {
     @Override
     public Watch watch(Runnable changed) throws KernelException {
         KernelMonitor monitor = KernelMonitor.start(
-                port -> port == connection.port(),
+                port -> port == connection.port() || LinkTable.writesThrough(port),
                 new ChangeListener(changed),
                 NftGuard::openMonitorSocket,
                 NftGuard::concernsTable);

@@ -580,6 +580,14 @@ public final class Prober {
         return all.stream().map(path -> path.path(now)).toList();
     }
 
+    List<PathStatus> paths(Set<NodeName> peers, long now) {
+        return peers.stream()
+                .map(byName::get)
+                .filter(Objects::nonNull)
+                .map(path -> path.path(now))
+                .toList();
+    }
+
     /** The paths that are known not to be ok. */
     List<PathStatus> troubled(long now) {
         return all.stream()

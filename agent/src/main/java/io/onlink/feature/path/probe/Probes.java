@@ -315,8 +315,8 @@ public final class Probes {
     }
 
     /** Every path. */
-    public List<PathStatus> paths(long now) {
-        List<PathStatus> paths = prober.paths(now);
+    public List<PathStatus> paths(Optional<Set<NodeName>> only, long now) {
+        List<PathStatus> paths = only.map(peers -> prober.paths(peers, now)).orElseGet(() -> prober.paths(now));
         return trouble.isEmpty()
                 ? paths
                 : paths.stream().map(path -> path.unknown(trouble)).toList();
