@@ -222,7 +222,7 @@ public final class MeshApi implements Subsystem {
                     .ifPresent(answers -> FatalErrors.onResult(
                             answers,
                             byBoot -> silent.hear(byBoot.values().stream()
-                                    .filter(answer -> answer.outcome() != Outcome.BUSY)
+                                    .filter(answer -> !answer.outcome().isTemporary())
                                     .map(answer -> new String(answer.body(), StandardCharsets.UTF_8))
                                     .toList())));
         }
@@ -268,7 +268,8 @@ public final class MeshApi implements Subsystem {
                 .ifPresent(answers -> FatalErrors.onResult(answers, byBoot -> {
                     retired.hear(byBoot.values().stream()
                             .flatMap(answer -> new String(answer.body(), StandardCharsets.UTF_8).lines()));
-                    knowsRetired = byBoot.values().stream().anyMatch(answer -> answer.outcome() != Outcome.BUSY);
+                    knowsRetired = byBoot.values().stream()
+                            .anyMatch(answer -> !answer.outcome().isTemporary());
                 }));
     }
 
@@ -367,7 +368,7 @@ public final class MeshApi implements Subsystem {
             hosts.add(
                     report.isPresent()
                             ? Host.reporting(member, report.get())
-                            : Host.missing(member, cause, failure(answer)));
+                            : Host.missing(member, cause, wasAsked(answer), failure(answer)));
         }
         return new Survey(
                 hosts,
@@ -379,12 +380,17 @@ public final class MeshApi implements Subsystem {
         return answer.isPresent() && answer.get().outcome() == Outcome.OK;
     }
 
+    private static boolean wasAsked(Optional<Answer> answer) {
+        return answer.isEmpty() || answer.get().outcome() != Outcome.NOT_ASKED;
+    }
+
     private static String failure(Optional<Answer> answer) {
         if (answer.isEmpty()) {
             return "its agent did not answer within 2 s; see 'onlink status' there";
         }
         return switch (answer.get().outcome()) {
             case BUSY -> "its agent gets too many requests; try again";
+            case NOT_ASKED -> "the agent of this host was too slow to ask it; try again";
             case TOO_LARGE -> "its answer is too long; run 'onlink status' there";
             case OK, UNKNOWN -> "its agent's answer cannot be read";
         };

@@ -28,6 +28,8 @@ record Survey(List<Host> hosts, boolean complete, List<String> gone) {
         CHOOSING,
         /** Gossip hears its agent, but no usable reply has come. */
         NO_ANSWER,
+        /** This host was too slow to ask it. */
+        NOT_ASKED,
         /** Gossip does not hear its agent, and its routes stay. */
         SILENT,
         DEAD;
@@ -67,18 +69,18 @@ record Survey(List<Host> hosts, boolean complete, List<String> gone) {
          * A host without a report.
          *
          * @param known this host's worst problem with it
-         * @param why it has not answered, if it was asked
+         * @param why it has no report, if gossip hears its agent
          */
-        static Host missing(MemberStatus member, Optional<Problem> known, String why) {
+        static Host missing(MemberStatus member, Optional<Problem> known, boolean asked, String why) {
             State state = switch (member.kind()) {
                 case DEAD -> State.DEAD;
                 case SILENT -> State.SILENT;
                 case CHOOSING -> State.CHOOSING;
-                default -> State.NO_ANSWER;
+                default -> asked ? State.NO_ANSWER : State.NOT_ASKED;
             };
             String otherwise = member.deadSince()
                     .map(time -> "its routes were removed at " + time)
-                    .orElse(state == State.NO_ANSWER ? why : "");
+                    .orElse(state == State.NO_ANSWER || state == State.NOT_ASKED ? why : "");
             return new Host(
                     member,
                     state,

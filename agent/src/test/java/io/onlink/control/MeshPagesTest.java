@@ -82,7 +82,7 @@ class MeshPagesTest {
     }
 
     private static Host missing(MemberStatus member) {
-        return Host.missing(member, Optional.empty(), "no reply");
+        return Host.missing(member, Optional.empty(), true, "no reply");
     }
 
     private static PeerPath path(String peer, PathVerdict verdict, boolean up) {

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Asks many receivers at a limited rate, and asks each receiver again until it answers. The caller keeps the answers. Any thread.
@@ -73,6 +75,11 @@ public final class Round<K> {
             }
         }
         return !unasked.isEmpty() || !awaited.isEmpty();
+    }
+
+    /** Returns the receivers that have neither answered nor run out of time. */
+    public synchronized List<K> unfinished() {
+        return Stream.concat(unasked.stream(), awaited.stream()).toList();
     }
 
     private void ask(K receiver, int attempt, long now) {

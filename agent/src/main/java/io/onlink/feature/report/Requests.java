@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -35,8 +36,8 @@ import java.util.stream.Stream;
  * would only add an adapter to this class.
  */
 public final class Requests implements AutoCloseable {
-    /** How long replies are awaited. A command has to end within 3 s. */
-    public static final Duration PATIENCE = Duration.ofMillis(1900);
+    /** A call ends after this time, however slow this host is. A command waits 15 s for its agent. */
+    private static final Duration LIMIT = Duration.ofSeconds(12);
 
     /** Longest page, in bytes. */
     public static final int MAX_BYTES = 512 * 1024;
@@ -55,10 +56,11 @@ public final class Requests implements AutoCloseable {
     private static final int MAX_FIELDS = 16;
     private static final int MAX_ASKERS = 64;
 
-    /** Sends 7,500 requests a second, so that replies fit the socket's buffer. Four attempts fill {@link #PATIENCE}. */
-    private static final Round.Pace PACE = new Round.Pace(150, Duration.ofMillis(600), 4);
+    /** Sends 7,500 requests a second, so that replies fit the socket's buffer. Each peer has 1.9 s for its answer. */
+    private static final Round.Pace PACE = new Round.Pace(150, Duration.ofMillis(475), 4);
 
     private final Sender sender;
+    private final Duration limit;
     private final Function<Question, byte[]> pages;
     private final Worker worker = new Worker("onlink-requests");
     private final Worker renderer = new Worker("onlink-replies");
@@ -72,6 +74,9 @@ public final class Requests implements AutoCloseable {
     private final TokenBucket answers = new TokenBucket(RATE, BURST, System.nanoTime());
 
     private final TokenBucket refusals = new TokenBucket(10 * RATE, 10 * BURST, System.nanoTime());
+
+    /** Runs a task after the messages that were given to the sender before. */
+    private volatile Executor afterSending = Runnable::run;
 
     /** The pages that one agent can request from another. The codes are part of the wire format. */
     public enum Page {
@@ -105,12 +110,19 @@ public final class Requests implements AutoCloseable {
         OK(0),
         BUSY(1),
         TOO_LARGE(2),
-        UNKNOWN(3);
+        UNKNOWN(3),
+        /** This host was too slow to give the peer its time for an answer. No reply has this outcome. */
+        NOT_ASKED(-1);
 
         final int code;
 
         Outcome(int code) {
             this.code = code;
+        }
+
+        /** Returns whether another try may get the page. */
+        public boolean isTemporary() {
+            return this == BUSY || this == NOT_ASKED;
         }
     }
 
@@ -125,21 +137,31 @@ public final class Requests implements AutoCloseable {
 
     /** {@code pages} renders the pages of this agent. */
     public Requests(Sender sender, Function<Question, byte[]> pages) {
+        this(sender, pages, LIMIT);
+    }
+
+    Requests(Sender sender, Function<Question, byte[]> pages, Duration limit) {
+        this.limit = limit;
         this.sender = sender;
         this.pages = pages;
     }
 
     /** Registers this object for the requests and replies that arrive at the messenger. */
     public void listen(Messenger messenger) {
+        sendsThrough(messenger::afterSending);
         messenger.listen(FrameType.REQUEST, (from, boot, payload) -> request(boot, payload));
         messenger.listen(FrameType.REPLY, (from, boot, payload) -> reply(boot, payload));
+    }
+
+    void sendsThrough(Executor queue) {
+        afterSending = queue;
     }
 
     /**
      * Sends the question to the runs with these boot ids.
      *
-     * @return the answers by boot id, when all have come or after {@link #PATIENCE}; empty if too many calls are under
-     *     way
+     * @return the answers by boot id, when each peer has answered or has had its time; empty if too many calls are
+     *     under way
      */
     public synchronized Optional<CompletionStage<Map<Long, Answer>>> ask(Collection<Long> boots, Question question) {
         if (calls.size() >= MAX_ROUNDS) {
@@ -250,6 +272,14 @@ public final class Requests implements AutoCloseable {
         /** The total size of the answers so far. Only the gossip thread uses it. */
         private int bytes;
 
+        /**
+         * The round's clock, in nanoseconds. It advances by one tick at a time, and only after the last tick's requests
+         * have left. So a delay on this host does not count against the peers.
+         */
+        private long elapsed;
+
+        private volatile boolean sent = true;
+
         Call(long id, Collection<Long> boots, Question question) {
             this.id = id;
             byte[] request = Request.newBuilder()
@@ -268,7 +298,7 @@ public final class Requests implements AutoCloseable {
                 return false;
             }
             Outcome outcome = Stream.of(Outcome.values())
-                    .filter(known -> known.code == reply.getOutcome())
+                    .filter(known -> known != Outcome.NOT_ASKED && known.code == reply.getOutcome())
                     .findFirst()
                     .orElse(Outcome.UNKNOWN);
             if (round.awaits(boot)) {
@@ -286,11 +316,19 @@ public final class Requests implements AutoCloseable {
         }
 
         void step() {
-            long now = System.nanoTime();
-            if (now - start < PATIENCE.toNanos() && round.tick(now)) {
+            boolean running = true;
+            if (sent) {
+                sent = false;
+                running = round.tick(elapsed);
+                elapsed += Round.TICK.toNanos();
+                afterSending.execute(() -> sent = true);
+            }
+            if (running && System.nanoTime() - start < limit.toNanos()) {
                 worker.after(Round.TICK, this::step);
             } else {
                 calls.remove(id);
+                round.unfinished()
+                        .forEach(boot -> answered.putIfAbsent(boot, new Answer(Outcome.NOT_ASKED, new byte[0])));
                 result.complete(Map.copyOf(answered));
             }
         }

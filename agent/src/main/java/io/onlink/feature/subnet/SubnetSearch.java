@@ -48,7 +48,7 @@ public final class SubnetSearch {
 
     /** Fetches all reservations of a member, so that this host need not try one reserved subnet after the other. */
     public interface ReservationSource {
-        /** Calls {@code done} once within two seconds, on any thread. A silent member gives no reservations. */
+        /** Calls {@code done} once, usually within 2 s, on any thread. A silent member gives no reservations. */
         void ask(Advertisement member, Consumer<ReservedSubnets> done);
     }
 

@@ -10,6 +10,7 @@ import io.onlink.feature.report.Requests.Page;
 import io.onlink.feature.report.Requests.Question;
 import io.onlink.proto.v1.Reply;
 import io.onlink.proto.v1.Request;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +92,22 @@ class RequestsTest {
         assertThat(ask(requests, List.of(1L, 2L, 99L), STATUS)).containsOnlyKeys(1L, 2L);
         assertThat(sent).containsEntry(1L, 1).containsEntry(2L, 2);
         assertThat(sent.get(99L)).isLessThanOrEqualTo(4);
+    }
+
+    @Test
+    void timeInThisHostsQueueDoesNotCountAgainstThePeer() throws Exception {
+        BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
+        Requests requests = new Requests(
+                (to, type, payload, attempt) -> queue.add(() -> {}), question -> new byte[0], Duration.ofSeconds(1));
+        requests.sendsThrough(queue::add);
+
+        List<Long> boots = LongStream.range(0, 200).boxed().toList();
+        assertThat(ask(requests, boots, STATUS).values())
+                .hasSize(200)
+                .allMatch(answer -> answer.outcome() == Outcome.NOT_ASKED);
+        assertThat(queue)
+                .as("the requests of one tick, and the end of that tick")
+                .hasSize(151);
     }
 
     @Test

@@ -66,6 +66,11 @@ public final class Messenger {
         delivery.sendDirectly(advert, type, payload);
     }
 
+    /** Runs the task on the gossip thread, once all earlier messages are sent. It must not block. */
+    public void afterSending(Runnable task) {
+        sockets.execute(task);
+    }
+
     /** Sets the handler for incoming messages of this type. It runs on the gossip thread, so it must not block. */
     public void listen(FrameType type, Receiver receiver) {
         listen(type, Runnable::run, receiver);
