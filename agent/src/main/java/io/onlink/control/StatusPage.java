@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The plain texts of {@code onlink status} and {@code onlink paths}. Scripts read them: no line may change its label or go. */
@@ -35,6 +36,8 @@ public final class StatusPage {
     /** More causes of one kind are shown as the first and a number. */
     private static final int MAX_ALIKE = 3;
 
+    private static final int MANY_PEERS = 1000;
+
     /** The verdict without a problem. It is part of the protocol, because the agents of other hosts compare it. */
     static final String HEALTHY = "ok";
 
@@ -51,6 +54,16 @@ public final class StatusPage {
     /** The output of {@code onlink status} in a pipe. */
     public static String text(NodeStatus status) {
         return PageText.aligned(lines(status).stream());
+    }
+
+    /** Returns {@link #text} with only the verdict and its causes if it lists more than 1,000 peers. */
+    public static String brief(String text) {
+        return text.lines().filter(line -> line.startsWith("peer ")).count() <= MANY_PEERS
+                ? text
+                : text.lines()
+                        .filter(line -> Stream.of("status ", "problem ", "note ", "fix ")
+                                .anyMatch(line::startsWith))
+                        .collect(Collectors.joining("\n"));
     }
 
     /** The body of {@code /readyz} if the agent is not ready. */

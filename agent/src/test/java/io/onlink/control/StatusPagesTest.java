@@ -56,8 +56,13 @@ class StatusPagesTest {
 
     private NodeName peer(String name, String carrier, PathVerdict verdict) {
         int number = peers.size() + 2;
-        Prefix subnet = Prefix.parse("10.42." + number + ".0/24");
-        Peer peer = new Peer(new NodeName(name), Ipv4.parse("192.0.2." + number), List.of(subnet), 0, Set.of());
+        Prefix subnet = Prefix.parse("10." + (42 + number / 256) + "." + number % 256 + ".0/24");
+        Peer peer = new Peer(
+                new NodeName(name),
+                Ipv4.parse("192.0." + (2 + number / 256) + "." + number % 256),
+                List.of(subnet),
+                0,
+                Set.of());
         boolean up = verdict == PathVerdict.OK;
         peers.add(peer);
         paths.add(new PathStatus(
@@ -86,6 +91,17 @@ class StatusPagesTest {
 
     private String verdict() {
         return StatusPage.text(build()).lines().findFirst().orElseThrow();
+    }
+
+    @Test
+    void checkAmongThousandsOfPeersShowsOnlyTheVerdictAndItsCauses() {
+        status.problem(ESP_DROPPED);
+        IntStream.range(0, 1000).forEach(i -> peer("h" + i, "ipip", PathVerdict.OK));
+        assertThat(StatusPage.brief(StatusPage.text(build()))).isEqualTo(StatusPage.text(build()));
+
+        peer("one-more", "ipip", PathVerdict.OK);
+        assertThat(StatusPage.brief(StatusPage.text(build())).lines().map(line -> line.split(" ", -1)[0]))
+                .containsExactly("status", "problem", "fix");
     }
 
     @Test

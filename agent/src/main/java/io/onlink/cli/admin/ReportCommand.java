@@ -19,7 +19,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -28,6 +31,8 @@ public final class ReportCommand {
     /** No part prints a secret by itself. But an error message repeats a key or an invitation that someone has put into a setting. */
     private static final Pattern SECRET = Pattern.compile(
             "(?i)(" + Invitation.START + "|onlink-keys-)\\S*|[a-z0-9+/]{43,}=*|[a-z0-9+/]{20,}=(?![\\w])");
+
+    private static final int MAX_LINES = 200;
 
     private ReportCommand() {}
 
@@ -48,10 +53,13 @@ public final class ReportCommand {
             return 0;
         }));
         print(call, "onlink config", output(call, Outcome.of(HostCommands::config)));
-        print(call, "onlink status", output(call, one -> AgentCommands.status(one, AgentLookup.find(one))));
+        print(
+                call,
+                "onlink status",
+                shortened(output(call, one -> AgentCommands.status(one, AgentLookup.find(one))), ReportCommand::label));
         print(call, "onlink doctor", output(call, HostCommands::doctor));
         print(call, "onlink history", output(call, AgentCommands::history));
-        print(call, "Onlink's routes", output(call, ReportCommand::routes));
+        print(call, "Onlink's routes", shortened(output(call, ReportCommand::routes), line -> ""));
         print(
                 call,
                 "addresses, rules and routes",
@@ -61,7 +69,7 @@ public final class ReportCommand {
                                 .output()
                                 .lines()
                                 .filter(line -> !line.matches(".*(table local|proto (114|onlink)).*"))
-                                .limit(200)
+                                .limit(MAX_LINES)
                                 .collect(Collectors.joining("\n")));
         Programs.Result log = Programs.run(
                 "journalctl", "--unit=" + Service.NAME + "*", "--lines=200", "--no-pager", "--no-hostname");
@@ -82,6 +90,21 @@ public final class ReportCommand {
         } catch (KernelException e) {
             throw ExitException.of(e.errno(), e.text());
         }
+    }
+
+    static String label(String line) {
+        return line.split(" ", 2)[0];
+    }
+
+    /** Keeps the first lines of each kind, and counts the others. A large mesh has several lines for each peer. */
+    static String shortened(String text, UnaryOperator<String> kind) {
+        Map<String, Integer> seen = new HashMap<>();
+        List<String> all = text.lines().toList();
+        List<String> kept = all.stream()
+                .filter(line -> seen.merge(kind.apply(line), 1, Integer::sum) <= MAX_LINES)
+                .toList();
+        return String.join("\n", kept)
+                + (kept.size() < all.size() ? "\n(" + (all.size() - kept.size()) + " more lines like these)" : "");
     }
 
     private static String output(Invocation call, Command.Action action) {

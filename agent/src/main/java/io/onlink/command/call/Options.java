@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 public final class Options {
     public static final Option FORMAT = optional("-o", "FORMAT", "The output format: text or json.\nDefault: text.");
     public static final Option JSON = optional("--json", "", "The same as -o json.");
-    public static final Option CHECK = optional("--check", "", "End with exit status 1 if there is a problem.");
+    public static final Option CHECK = optional(
+            "--check",
+            "",
+            "End with exit status 1 if there is a problem. In a pipe, leave out the details of more than 1,000 peers.");
     public static final Option WATCH =
             optional("--watch", "", "Redraw the table each second, with the traffic of each peer, until Ctrl-C.");
     public static final Option FIX = optional("--fix", "", "Make the safe repairs. Some of them write files in /etc.");
