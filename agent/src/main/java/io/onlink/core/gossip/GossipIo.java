@@ -82,6 +82,11 @@ public interface GossipIo {
      */
     CompletableFuture<Answer> connect(Contact peer, LongConsumer took);
 
+    /** Sends a liveness probe like {@link #connect}, but with one attempt, whose SYN the kernel repeats. */
+    default CompletableFuture<Answer> connectOnce(Contact peer, LongConsumer took) {
+        return connect(peer, took);
+    }
+
     /** Sends a liveness probe like {@link #connect}, but from the given address of this host. */
     CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer);
 

@@ -11,6 +11,6 @@ public interface Suspects {
     /** Called when the suspect at this address has turned out to be alive. */
     default void refuted(Contact member) {}
 
-    /** Called when gossip has added a new member, which may mean that a network fault has ended. */
-    default void memberAppeared() {}
+    /** Called when gossip has found a lost member again, which may mean that a network fault has ended. */
+    default void memberReturned() {}
 }

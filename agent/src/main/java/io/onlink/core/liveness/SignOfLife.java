@@ -114,7 +114,7 @@ public final class SignOfLife implements Suspects {
         Reachability result;
 
         /**
-         * Whether gossip has added a member since this probe began, so that a network fault may have ended. {@link
+         * Whether gossip has found a lost member since this probe began, so that a network fault may have ended. {@link
          * SignOfLife#ask} then starts a new probe instead of reusing this one.
          */
         boolean outdated;
@@ -131,8 +131,12 @@ public final class SignOfLife implements Suspects {
             this.advert = advert;
             this.place = place(advert);
             this.relayed = throughTunnel.isRelayed(advert) || advert.hasPlaceholder();
-            this.underlay = advert.hasPlaceholder() ? new CompletableFuture<>() : io.connect(place, this::answered);
-            this.other = askAnother();
+            // A host without subnets has no routes to lose, so one attempt is enough, and it needs no witness.
+            boolean routeless = advert.subnets().isEmpty();
+            this.underlay = advert.hasPlaceholder()
+                    ? new CompletableFuture<>()
+                    : routeless ? io.connectOnce(place, this::answered) : io.connect(place, this::answered);
+            this.other = routeless ? new CompletableFuture<>() : askAnother();
             askTunnel();
             FatalErrors.onResult(underlay, this::underlay);
             scheduleStep();
@@ -332,9 +336,9 @@ public final class SignOfLife implements Suspects {
         }
     }
 
-    /** Prevents the reuse of all liveness probes begun so far. A new member may mean a network fault has ended. */
+    /** Prevents the reuse of all liveness probes begun so far. A network fault may have ended. */
     @Override
-    public void memberAppeared() {
+    public void memberReturned() {
         early.values().forEach(Question::cancel);
         early.clear();
         asked.values().forEach(question -> question.outdated = true);

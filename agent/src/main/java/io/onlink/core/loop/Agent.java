@@ -53,9 +53,14 @@ public final class Agent {
     private final RepairBackoff backoff = new RepairBackoff();
     private final Lag lag = new Lag();
 
+    /** Whether a change still waits for its pass. {@code gossipAt} is when the gossip of the oldest one arrived. */
+    private boolean changeWaits;
+
+    private OptionalLong gossipAt = OptionalLong.empty();
+
     /** The loop wakes up for one of these reasons, which decides how soon it runs a pass. */
     private enum Wake {
-        /** A peer or the path to a peer has changed, so a pass runs at once. */
+        /** A peer or the path to a peer has changed, so a pass runs as soon as the pace allows. */
         CHANGE,
         /** Gossip in a large mesh has changed no advertisement, so the pass can wait. */
         MINOR_NEWS,
@@ -178,16 +183,40 @@ public final class Agent {
     /** Applies a batch of events to the list of peers, and runs a pass if one is needed. */
     void handle(EventQueue.Batch batch) {
         long now = context.clock().getAsLong();
-        switch (takeIn(batch, now)) {
-            case CHANGE -> pass(Trigger.EVENT, batch);
-            case MINOR_NEWS -> {
-                schedule.passLater(now);
-                passOnlyIfDue(Trigger.EVENT, batch, now);
-            }
-            case KERNEL -> pass(Trigger.NETLINK, batch);
-            case NO_NEWS -> passOnlyIfDue(Trigger.TIMER, batch, now);
-            case TIMER -> pass(Trigger.TIMER, batch);
+        Wake wake = takeIn(batch, now);
+        if (wake == Wake.CHANGE && !changeWaits) {
+            changeWaits = true;
+            gossipAt = batch.times().gossipAt();
         }
+        switch (wake) {
+            case CHANGE, TIMER -> schedule.passAfter(0, now);
+            case MINOR_NEWS -> schedule.passLater(now);
+            case KERNEL, NO_NEWS -> {}
+        }
+        // Repairs, new paths and access rules do not wait for the pace: traffic is lost or unguarded until then.
+        if (batch.fromKernel() || batch.pathsChanged() || untilPass(now) <= 0) {
+            Trigger trigger = changeWaits || wake == Wake.MINOR_NEWS
+                    ? Trigger.EVENT
+                    : wake == Wake.KERNEL ? Trigger.NETLINK : Trigger.TIMER;
+            pass(
+                    trigger,
+                    batch.overrun(),
+                    changeWaits ? gossipAt : batch.times().gossipAt());
+        } else {
+            // Liveness probes go every two seconds to the hosts of silent agents, also between passes.
+            members.due(now).forEach(context.askHost());
+            if (!changeWaits) {
+                members.dueAbsent(now).forEach(context.askHost());
+            }
+            schedule.skipped(passes.view().peers().size(), now);
+            if (batch.gossip() != null) {
+                schedule.allowAfterRest();
+            }
+        }
+        // The table forgets a timeout once it is over, so the schedule must keep one that the pace may postpone.
+        members.untilChange(now).stream()
+                .filter(nanos -> nanos > 0 && nanos < schedule.untilAllowed(now))
+                .forEach(nanos -> schedule.passAfter(nanos, now));
     }
 
     private Wake takeIn(EventQueue.Batch batch, long now) {
@@ -233,30 +262,16 @@ public final class Agent {
         return changed;
     }
 
-    /**
-     * Runs a pass if one is due, and logs {@code trigger} as its cause. Otherwise only sends the liveness probes
-     * that are due, which go every two seconds to the hosts of silent agents.
-     */
-    private void passOnlyIfDue(Trigger trigger, EventQueue.Batch batch, long now) {
-        if (untilPass(now) <= 0) {
-            pass(trigger, batch);
-        } else {
-            members.due(now).forEach(context.askHost());
-            members.dueAbsent(now).forEach(context.askHost());
-            schedule.skipped(passes.view().peers().size(), now);
-        }
-    }
-
-    private void pass(Trigger trigger, EventQueue.Batch batch) {
-        pass(trigger, batch.overrun(), batch.times().gossipAt());
-    }
-
-    private void pass(Trigger trigger, boolean overrun, OptionalLong gossipAt) {
-        PassReport report = passes.run(trigger, overrun, gossipAt, schedule);
+    private void pass(Trigger trigger, boolean overrun, OptionalLong since) {
+        changeWaits = false;
+        PassReport report = passes.run(trigger, overrun, since, schedule);
         long end = context.clock().getAsLong();
         ReconcileResult result = report.result();
         schedule.passed(
                 result, context.reconciler().dueAt(), passes.view().peers().size(), end);
+        if (trigger == Trigger.EVENT) {
+            schedule.paced(passes.view().peers().size(), end);
+        }
         boolean changed = result != null
                 && (!result.applied().isEmpty() || context.reconciler().filterRepaired());
         if (backoff.after(trigger == Trigger.NETLINK && changed, report.nanos(), end)) {
@@ -274,15 +289,17 @@ public final class Agent {
         return Math.min(Math.min(untilPass(now), passes.admission.untilDue(now)), untilQuestion(now));
     }
 
+    /** The probe of an absent peer may need a route that the waiting pass installs. */
     private long untilQuestion(long now) {
-        return members.untilDue(now).orElse(Long.MAX_VALUE);
+        return (changeWaits ? members.untilSilentDue(now) : members.untilDue(now)).orElse(Long.MAX_VALUE);
     }
 
     /** Returns the nanoseconds until the next pass is due, even if no event arrives. */
     private long untilPass(long now) {
-        return Math.min(
+        long wanted = Math.min(
                 Math.min(schedule.untilPass(now), passes.adoption.untilEnd(now)),
                 members.untilChange(now).orElse(Long.MAX_VALUE));
+        return Math.max(wanted, schedule.untilAllowed(now));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.onlink.core.loop;
 
 import io.onlink.base.thread.Deadline;
+import io.onlink.base.thread.Pace;
 import io.onlink.core.route.ReconcileResult;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -20,6 +21,7 @@ final class PassSchedule {
 
     private static final Duration LATER = Duration.ofSeconds(5);
 
+    private final Pace pace;
     private final RetrySchedule retries;
     private final Deadline wanted = new Deadline();
     private long restUntil;
@@ -27,6 +29,7 @@ final class PassSchedule {
     PassSchedule(Duration resync, RandomGenerator random, long now) {
         this.retries = new RetrySchedule(resync, random, now);
         this.restUntil = now;
+        this.pace = new Pace(now);
     }
 
     /** Resets the retry backoff if {@code goal}, the advertisements that a pass wants routes for, has changed. */
@@ -37,6 +40,29 @@ final class PassSchedule {
     /** Asks for a pass within five seconds, for news that changes only the status and no route. */
     void passLater(long now) {
         wanted.within(LATER, now);
+    }
+
+    /** Asks for a pass after this many nanoseconds, or later if the pace demands it. */
+    void passAfter(long nanos, long now) {
+        wanted.within(Duration.ofNanos(nanos), now);
+    }
+
+    /** Counts a pass that news of peers has caused. Other passes must not make a lone join wait. */
+    void paced(int peers, long now) {
+        pace.ran(peers, now);
+    }
+
+    /** Returns the nanoseconds until the pace allows a pass; the result is not positive if it does so now. */
+    long untilAllowed(long now) {
+        return pace.until(now);
+    }
+
+    /**
+     * Lets a pass run after the present rest. Gossip paces its snapshots itself, so the pass for one waits only for the
+     * results of the liveness probes that it has asked for.
+     */
+    void allowAfterRest() {
+        pace.allowAt(restUntil);
     }
 
     /** Notes that events needed no pass. The loop then waits 20 microseconds per peer before it takes more events. */

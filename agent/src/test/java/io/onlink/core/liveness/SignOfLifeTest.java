@@ -229,7 +229,7 @@ class SignOfLifeTest {
     void questionBeginsAgainIfGossipMayHaveHeardThePeer() {
         List<Reachability> first = ask(B);
         io.at(3);
-        hosts.memberAppeared();
+        hosts.memberReturned();
         List<Reachability> second = ask(B);
         io.at(6.7);
         assertThat(first).isEmpty();
@@ -346,7 +346,7 @@ class SignOfLifeTest {
         io.at(5);
         hosts.refuted(new Contact(B.nodeIp(), 5114, B.boot()));
         assertThat(ask(B)).isEmpty();
-        hosts.memberAppeared();
+        hosts.memberReturned();
         assertThat(ask(C)).isEmpty();
     }
 

@@ -2,8 +2,11 @@ package io.onlink.core.gossip.swim;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -297,6 +300,11 @@ public final class Swim {
         return membership.members.present().stream()
                 .filter(member -> member.boot() != self)
                 .toList();
+    }
+
+    /** Returns the boot ids of the suspects. */
+    public Set<Long> suspects() {
+        return membership.suspicions().stream().map(Map.Entry::getKey).collect(Collectors.toSet());
     }
 
     /** Returns the alive or suspect member with this boot id, or null if there is none. */

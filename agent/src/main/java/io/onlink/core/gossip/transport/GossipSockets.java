@@ -201,6 +201,11 @@ public final class GossipSockets implements GossipIo, GossipKeys {
     }
 
     @Override
+    public CompletableFuture<Answer> connectOnce(Contact peer, LongConsumer took) {
+        return HostReachability.ask(transport.loop(), transport::outgoing, Sockets.address(peer), took, 1);
+    }
+
+    @Override
     public CompletableFuture<Answer> connectFrom(Ipv4 source, Contact peer) {
         return HostReachability.ask(
                 transport.loop(),

@@ -56,10 +56,13 @@ final class HostReachability {
     private final Supplier<Bootstrap> sockets;
     private final InetSocketAddress host;
     private final LongConsumer took;
+    private final int maxAttempts;
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final List<ChannelFuture> attempts = new ArrayList<>();
 
-    private HostReachability(EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took) {
+    private HostReachability(
+            EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took, int maxAttempts) {
+        this.maxAttempts = maxAttempts;
         this.loop = loop;
         this.sockets = sockets;
         this.host = host;
@@ -73,7 +76,12 @@ final class HostReachability {
      */
     static CompletableFuture<Answer> ask(
             EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took) {
-        HostReachability question = new HostReachability(loop, sockets, host, took);
+        return ask(loop, sockets, host, took, ATTEMPTS);
+    }
+
+    static CompletableFuture<Answer> ask(
+            EventLoop loop, Supplier<Bootstrap> sockets, InetSocketAddress host, LongConsumer took, int attempts) {
+        HostReachability question = new HostReachability(loop, sockets, host, took, attempts);
         FatalErrors.onDone(question.answer, (answer, failure) -> question.then(0, question::close));
         question.then(0, question::attempt);
         return question.answer;
@@ -87,7 +95,7 @@ final class HostReachability {
     }
 
     private void attempt() {
-        if (answer.isDone() || attempts.size() == ATTEMPTS) {
+        if (answer.isDone() || attempts.size() == maxAttempts) {
             return;
         }
         long asked = System.nanoTime();

@@ -496,6 +496,11 @@ public final class MemberTable {
         return LongStream.concat(silent.waits(now), absent.waits(now)).min();
     }
 
+    /** Returns the nanoseconds until the next liveness probe of a silent peer. */
+    public OptionalLong untilSilentDue(long now) {
+        return silent.waits(now).min();
+    }
+
     /**
      * Returns the nanoseconds until the next of these timeouts: a peer restored from disk expires, other hosts may take
      * the subnets of a silent peer, or the probing of an absent peer ends.
