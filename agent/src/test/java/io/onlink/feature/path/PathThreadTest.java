@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class PathThreadTest {
     private static String text(PathThread probing) {
         String problem = probing.read(paths -> paths.of(Family.IPV4).trouble());
         return (problem.isEmpty() ? "" : "trouble " + problem + "\n")
-                + probing.read(paths -> paths.of(Family.IPV4).paths(System.nanoTime())).stream()
+                + probing.read(paths -> paths.of(Family.IPV4).paths(Optional.empty(), System.nanoTime())).stream()
                         .map(path -> path + "\n")
                         .collect(Collectors.joining());
     }

@@ -119,7 +119,7 @@ class PathsTest implements ProbeIo {
         while (now < TimeUnit.SECONDS.toNanos(15)) {
             now += paths.tick(now);
         }
-        List<PathStatus> broken = paths.statuses(now);
+        List<PathStatus> broken = paths.statuses(Optional.empty(), now);
         assertThat(paths.problems(broken)).hasSize(1);
 
         routeBy(Hops.ipip(B), List.of(new Rejection("a", Rejection.Reason.OWN_SUBNET, "c claimed it first")));
