@@ -4,6 +4,7 @@ import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
+import io.onlink.linux.netlink.TcUapi;
 import io.onlink.linux.netlink.Uapi;
 
 /**

@@ -4,9 +4,9 @@ import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
+import io.onlink.linux.netlink.TcUapi;
 import io.onlink.linux.netlink.Uapi;
 import io.onlink.linux.rtnetlink.QdiscMessage;
-import io.onlink.linux.rtnetlink.TcUapi;
 import org.jspecify.annotations.Nullable;
 
 /**

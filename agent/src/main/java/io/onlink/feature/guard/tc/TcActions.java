@@ -4,7 +4,7 @@ import io.onlink.core.status.DropReason;
 import io.onlink.feature.guard.tc.TcPlan.Step;
 import io.onlink.linux.model.KernelException;
 import io.onlink.linux.netlink.NetlinkConnection;
-import io.onlink.linux.rtnetlink.TcUapi;
+import io.onlink.linux.netlink.TcUapi;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.onlink.feature.guard.rules.GuardTable;
 import io.onlink.feature.guard.tc.FilterMessage.Slot;
 import io.onlink.feature.guard.tc.U32.Jump;
 import io.onlink.feature.guard.tc.U32.Match;
-import io.onlink.linux.rtnetlink.TcUapi;
+import io.onlink.linux.netlink.TcUapi;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

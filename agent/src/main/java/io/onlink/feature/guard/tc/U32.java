@@ -3,7 +3,7 @@ package io.onlink.feature.guard.tc;
 import io.onlink.linux.netlink.AttributeReader;
 import io.onlink.linux.netlink.MessageWriter;
 import io.onlink.linux.netlink.NetlinkException;
-import io.onlink.linux.rtnetlink.TcUapi;
+import io.onlink.linux.netlink.TcUapi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -11,7 +11,7 @@ import io.onlink.feature.guard.rules.AllowedSource;
 import io.onlink.feature.guard.rules.GuardTable;
 import io.onlink.feature.guard.tc.TcPlan.Step;
 import io.onlink.linux.model.KernelException;
-import io.onlink.linux.rtnetlink.TcUapi;
+import io.onlink.linux.netlink.TcUapi;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;

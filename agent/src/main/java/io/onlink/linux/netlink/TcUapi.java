@@ -1,4 +1,4 @@
-package io.onlink.linux.rtnetlink;
+package io.onlink.linux.netlink;
 
 /** Constants of traffic control. Each group names its header below {@code include/uapi/linux}. */
 public final class TcUapi {
