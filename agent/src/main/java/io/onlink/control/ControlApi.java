@@ -146,6 +146,7 @@ public final class ControlApi implements AutoCloseable {
                         "/metrics",
                         true,
                         accept -> new Response(200, metrics.contentType(accept), metrics.scrape(accept))),
+                page("/v1/status?brief", status -> Response.lines(200, StatusPage.brief(status))),
                 page("/v1/status", status -> Response.lines(200, StatusPage.text(status))),
                 fitted("/v1/table/", columns -> StatusTable.text(status(), columns)),
                 fitted("/v1/watch/", columns -> StatusTable.watch(status(), columns, rates.at(System.nanoTime()))),

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The plain texts of {@code onlink status} and {@code onlink paths}. Scripts read them: no line may change its label or go. */
@@ -45,9 +44,13 @@ public final class StatusPage {
 
     /** The verdict, the causes and then all facts. */
     static List<Line> lines(NodeStatus status) {
+        return Stream.concat(verdictAndCauses(status).stream(), facts(status).stream())
+                .toList();
+    }
+
+    private static List<Line> verdictAndCauses(NodeStatus status) {
         List<Line> lines = new ArrayList<>(List.of(new Line("status", verdict(status) + ": " + summary(status))));
         lines.addAll(causes(status));
-        lines.addAll(facts(status));
         return lines;
     }
 
@@ -56,14 +59,9 @@ public final class StatusPage {
         return PageText.aligned(lines(status).stream());
     }
 
-    /** Returns {@link #text} with only the verdict and its causes if it lists more than 1,000 peers. */
-    public static String brief(String text) {
-        return text.lines().filter(line -> line.startsWith("peer ")).count() <= MANY_PEERS
-                ? text
-                : text.lines()
-                        .filter(line -> Stream.of("status ", "problem ", "note ", "fix ")
-                                .anyMatch(line::startsWith))
-                        .collect(Collectors.joining("\n"));
+    /** Returns {@link #text}, but among more than 1,000 peers only the verdict and its causes. */
+    static String brief(NodeStatus status) {
+        return status.peers().size() <= MANY_PEERS ? text(status) : PageText.aligned(verdictAndCauses(status).stream());
     }
 
     /** The body of {@code /readyz} if the agent is not ready. */

@@ -358,7 +358,7 @@ class OnlinkCommandTest {
         "false, status,                200,         /v1/status,                     0",
         "true,  status,                200,         /v1/table/,                     0",
         "true,  status --json,         200,         /v1/status.json,                0",
-        "false, status --check,        200 200,     /v1/status /v1/check,           0",
+        "false, status --check,        200 200,     /v1/status?brief /v1/check,     0",
         "true,  status --check,        200 409,     /v1/table/ /v1/check,           1",
         "false, status --check --json, 200 409,     /v1/status.json /v1/check,      1",
         "false, status b --check,      200 200,     /v1/status/b /v1/check/b,       0",

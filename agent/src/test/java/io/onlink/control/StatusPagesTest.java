@@ -97,10 +97,10 @@ class StatusPagesTest {
     void checkAmongThousandsOfPeersShowsOnlyTheVerdictAndItsCauses() {
         status.problem(ESP_DROPPED);
         IntStream.range(0, 1000).forEach(i -> peer("h" + i, "ipip", PathVerdict.OK));
-        assertThat(StatusPage.brief(StatusPage.text(build()))).isEqualTo(StatusPage.text(build()));
+        assertThat(StatusPage.brief(build())).isEqualTo(StatusPage.text(build()));
 
         peer("one-more", "ipip", PathVerdict.OK);
-        assertThat(StatusPage.brief(StatusPage.text(build())).lines().map(line -> line.split(" ", -1)[0]))
+        assertThat(StatusPage.brief(build()).lines().map(line -> line.split(" ", -1)[0]))
                 .containsExactly("status", "problem", "fix");
     }
 

@@ -17,6 +17,7 @@ public final class UserPages {
     /** The pages that ask no other host. As in {@link Endpoint#path}, a final slash stands for all pages below it. */
     private static final Set<String> LOCAL = Set.of(
             "/v1/status",
+            "/v1/status?brief",
             "/v1/status.json",
             "/v1/table/",
             "/v1/watch/",

@@ -12,7 +12,6 @@ import io.onlink.command.client.AgentClient;
 import io.onlink.command.client.AgentLookup;
 import io.onlink.command.client.Printout;
 import io.onlink.command.system.Service;
-import io.onlink.control.StatusPage;
 import io.onlink.control.StatusTable;
 import io.onlink.core.mesh.NodeName;
 import io.onlink.core.status.Problem;
@@ -42,9 +41,8 @@ public final class AgentCommands {
         Optional<String> host = name(call, Options.HOST);
         Printout page = host.isEmpty() && tableStyle(call) == Printout.Style.TERMINAL
                 ? new Printout(coloured(call, agent.table(Terminal.read().columns())))
-                : agent.status(host, tableStyle(call));
-        boolean piped = tableStyle(call) == Printout.Style.PLAIN;
-        (check && piped ? new Printout(StatusPage.brief(page.text())) : page).print(call.out());
+                : check && host.isEmpty() && !json ? agent.briefStatus() : agent.status(host, tableStyle(call));
+        page.print(call.out());
         return call.written(check && !agent.isHealthy(host) ? 1 : 0);
     }
 

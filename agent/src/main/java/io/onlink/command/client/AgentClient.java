@@ -85,6 +85,11 @@ public final class AgentClient {
         return page("/v1/status" + style.ending + host.map(name -> "/" + name).orElse(""));
     }
 
+    /** Returns this host's plain status, which lacks the details in a large mesh. */
+    public Printout briefStatus() throws ExitException {
+        return page("/v1/status?brief");
+    }
+
     public Printout table(int columns) throws ExitException {
         return page("/v1/table/" + columns);
     }
